@@ -18,19 +18,54 @@ import { formatCount, formatDuration } from '../base/units.ts';
 /** Used as the status if RDS says that there is no such global cluster. */
 export const NO_GLOBAL_CLUSTER_STATUS = 'not there';
 
+interface StatusMeaning {
+  readonly pattern: RegExp;
+  /** True if the status lasts until people repair or start the database. */
+  readonly needsRepair: boolean;
+  /** `doubtful` counts as `none` until a test write is accepted. With `possible`, the status alone shows no outage. */
+  readonly writes: 'none' | 'doubtful' | 'possible';
+}
+
+const UNPROMOTABLE_PATTERN = /^(deleting|stopped|inaccessible-.+)$/;
+
+/** The first matching row counts. A database in any other status works. */
+const STATUS_MEANINGS: readonly StatusMeaning[] = [
+  { pattern: UNPROMOTABLE_PATTERN, needsRepair: true, writes: 'none' },
+  { pattern: /^((cloning-|migration-)?failed|stopping)$/, needsRepair: true, writes: 'none' },
+  {
+    pattern: /^(incompatible-(create|restore)|insufficient-capacity|restore-error)$/,
+    needsRepair: true,
+    writes: 'none',
+  },
+  // The engine may keep running (RDS User Guide, "Troubleshooting incompatible-network state"). AWS's guides spell the
+  // failed upgrade in both ways.
+  { pattern: /^(incompatible-.+|upgrade[-_]failed)$/, needsRepair: true, writes: 'doubtful' },
+  { pattern: /^storage-full$/, needsRepair: true, writes: 'possible' },
+  // RDS shows the end of a restart late.
+  { pattern: /^(rebooting|starting)$/, needsRepair: false, writes: 'doubtful' },
+];
+
+const getStatusMeaning = (status: string): Omit<StatusMeaning, 'pattern'> =>
+  STATUS_MEANINGS.find(({ pattern }) => pattern.test(status)) ?? { needsRepair: false, writes: 'possible' };
+
 /** Returns whether a cluster with this status certainly cannot become the writer. */
-export const isUnpromotable = (status: string): boolean => /^(deleting|stopped|inaccessible-.+)$/.test(status);
+export const isUnpromotable = (status: string): boolean => UNPROMOTABLE_PATTERN.test(status);
 
-/** Returns whether a cluster or instance with this status takes no writes until people repair or start it. */
-export const isLastingFailure = (status: string): boolean =>
-  isUnpromotable(status) ||
-  /^((cloning-|migration-)?failed|incompatible-.+|insufficient-capacity|restore-error|stopping|storage-full)$/.test(
-    status,
-  );
+/** Returns whether people must repair or start a cluster or instance with this status. It may still take writes. */
+export const isLastingFailure = (status: string): boolean => getStatusMeaning(status).needsRepair;
 
-/** Returns whether a database with this status accepts no connections now. Some of these statuses are temporary. */
-export const isDatabaseDown = (status: string): boolean =>
-  (isLastingFailure(status) && status !== 'storage-full') || /^(rebooting|starting)$/.test(status);
+/** Returns whether a database with this status counts as down. Some of these statuses are temporary. */
+export const isDatabaseDown = (status: string): boolean => getStatusMeaning(status).writes !== 'possible';
+
+/** An accepted test write overrules only a doubtful status, because an application may queue a write and answer 2xx. */
+export const canWriteOverrule = (status: string): boolean => getStatusMeaning(status).writes === 'doubtful';
+
+/** Returns whether a database counts as down, but may take writes for as long as it awaits its repair. */
+export const mayWorkUnrepaired = (status: string): boolean => isLastingFailure(status) && canWriteOverrule(status);
+
+/** Returns whether the checks for a second writer, old clients and a growing loss may ignore this database. */
+export const takesNoWrites = ({ isDown, status }: { readonly isDown: boolean; readonly status: string }): boolean =>
+  isDown && !mayWorkUnrepaired(status);
 
 /**
  * Returns whether the cluster has no instance. Aurora refuses to promote such a cluster. An instance that is being
@@ -41,7 +76,7 @@ export const isHeadless = ({ instances }: Pick<ClusterObserved, 'instances'>): b
 
 /** Returns true unless the instance's status is documented as not accepting connections. */
 export const isInstanceServing = ({ status }: InstanceObserved): boolean =>
-  !isLastingFailure(status) && !/^(creating|rebooting|starting)$/.test(status);
+  !isLastingFailure(status) && !isDatabaseDown(status) && status !== 'creating';
 
 export type WriterMovement = 'settled' | 'moving' | 'cancelling';
 

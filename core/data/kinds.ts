@@ -59,6 +59,15 @@ export const keepsOldWriterRunning = (plan: { readonly database: DatabasePlanOrN
 export const needsWritesStopped = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   plan.database.method === 'switchover' && keepsOldWriterRunning(plan);
 
+/** Like `needsWritesStopped`, before there is a plan. The answer depends on no ARN. */
+export function doesSwitchoverNeedStop({ database, standby }: AppWithDatabase): boolean {
+  const places = { globalCluster: '', targetArn: '', writerArn: null, callRegion: standby };
+  return (
+    'maxLoss_s' in database &&
+    needsWritesStopped({ database: { ...places, kind: database.kind, method: 'switchover', fallback: null } })
+  );
+}
+
 export const needsStopConfirmed = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   needsWritesStopped(plan) && plan.database.isStopByPeople === true;
 

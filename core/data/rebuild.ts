@@ -1,6 +1,8 @@
 import type { ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { Observed } from '../base/observed.ts';
 import type { Side } from '../base/side.ts';
+import { isDatabaseDown, isLastingFailure } from './database-state.ts';
+import { isDatabaseStopped } from './stopped-database.ts';
 
 /**
  * How home's database is recreated before the writer can move there. After a detach, home has a separate writer with
@@ -64,7 +66,7 @@ export function toClusterArn(siblingArn: string, region: string, name: string): 
 
 /** Returns whether a status means that a cluster or an instance has failed. */
 export const isFailedStatus = (status: string): boolean =>
-  /^(failed|inaccessible-.+|incompatible-.+|insufficient-capacity|restore-error)$/.test(status);
+  isLastingFailure(status) && isDatabaseDown(status) && !isDatabaseStopped(status) && status !== 'deleting';
 
 /** Returns why home's database may be taking writes, or undefined if there is no sign of it. */
 export const describeHomeWriteRisk = ({

@@ -14,6 +14,7 @@ import {
   listPossibleUserRegions,
   type Placement,
 } from './placement.ts';
+import { describeRepairs } from './repairs.ts';
 import { describeSwitchFailure } from './switch-failures.ts';
 
 interface Move {
@@ -44,10 +45,12 @@ const OBJECTIONS: Readonly<Record<Objection['code'], (facts: Case) => string | u
   'target-database-fails': ({ placement, to }) =>
     findRegionDatabaseFailure(placement, to)?.replace(/^./, (letter) => letter.toUpperCase()),
   'target-fails': findTargetFailure,
-  'users-served': ({ doOnlyApisFail, from, placement, usersDoubt }) => {
+  'users-served': ({ app, doOnlyApisFail, from, placement, usersDoubt }) => {
     if (!doOnlyApisFail) return undefined;
     const { users } = placement;
     const doubt = usersDoubt ?? (!users.known && isClosed(users) ? users.why : findWriteDoubt(placement));
+    if (doubt === undefined && describeRepairs(placement, app) !== undefined)
+      return `Users are served from ${from}. It needs a repair, and a move would cut users off`;
     return doubt === undefined
       ? `Users are served from ${from}; what fails there are AWS APIs. That stops changes, not users, and a move would cut users off`
       : `Muster cannot tell whether users can write: ${doubt}. Try a write yourself, because a move would cut served users off`;
@@ -148,7 +151,7 @@ const haveAllUsersMoved = ({ app, placement, to }: Case): boolean =>
  * Returns whether a read shows that the API is failing. Throttling, a missing resource and missing credentials do not
  * count.
  */
-const isFailure = (observed: Observed<unknown> | undefined): observed is Unobserved =>
+export const isFailure = (observed: Observed<unknown> | undefined): observed is Unobserved =>
   observed?.known === false && observed.code !== 'throttled' && !isNotFound(observed) && !lacksCredentials(observed);
 
 function findRepeatedFailure(need: RegionNeed, { app, earlier, from, placement }: Case): string | undefined {

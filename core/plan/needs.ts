@@ -1,7 +1,9 @@
 import { ROUTE_53_REGION } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { Need, RegionNeed } from '../base/need.ts';
-import { needsStopConfirmed, needsWritesStopped } from '../data/kinds.ts';
+import { doesSwitchoverNeedStop, needsStopConfirmed, needsWritesStopped } from '../data/kinds.ts';
+import { listSingleWriterTables } from '../data/stores.ts';
+import { TRAFFIC_SWITCH_NAME } from '../drivers/switch-state.ts';
 import { getSwitchKind } from '../drivers/switches.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import type { EarlierEvidence } from './assessment.ts';
@@ -20,9 +22,20 @@ export function listNeeds(
     // After `force-home.sh` the health check ignores the S3 flag, so users move only when Route 53's API forces the
     // check to unhealthy.
     ...(trafficMove?.needsPin && wasForcedHome ? [{ api: 'route-53', region: ROUTE_53_REGION } as const] : []),
-    ...switches.map(
-      (config): Need => ({ api: 'switch-driver', name: config.name, title: getSwitchKind(config).neededApi }),
-    ),
+    ...listSwitchNeeds(switches),
+  ];
+}
+
+const listSwitchNeeds = (switches: ApplicationConfig['switches'] = []): readonly Need[] =>
+  switches.map((config) => ({ api: 'switch-driver', name: config.name, title: getSwitchKind(config).neededApi }));
+
+/** Returns the APIs that a promote would probably need, among those that the watch reads. For views without a plan. */
+export function listLikelyNeeds(app: ApplicationConfig, isPlanned: boolean): readonly Need[] {
+  const stopsHome = isPlanned && (doesSwitchoverNeedStop(app) || listSingleWriterTables(app).length > 0);
+  return [
+    ...[app.standby, ...(stopsHome ? [app.home] : [])].map((region): Need => ({ region, api: 'compute' })),
+    { api: 'switch-driver', name: TRAFFIC_SWITCH_NAME, title: 'the traffic switch' },
+    ...listSwitchNeeds(app.switches),
   ];
 }
 

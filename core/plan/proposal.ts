@@ -1,5 +1,6 @@
 import type { DatabaseObserved } from '../aws/topology.ts';
 import type { Proposal } from '../data/database-plan.ts';
+import { mayWorkUnrepaired } from '../data/database-state.ts';
 import { isClosed } from './closed.ts';
 import type { HomeObservation } from './home.ts';
 import { MAX_METRIC_AGE_S } from './loss.ts';
@@ -17,7 +18,11 @@ export type ReplicationState = 'none' | 'copies' | 'stalled';
  * failing APIs. If users are served while APIs are dead, a move would only harm them. Pure.
  */
 export function proposeMethod(
-  { verdict, parts }: Pick<HomeObservation, 'verdict' | 'parts'>,
+  {
+    verdict,
+    parts,
+    probes = [],
+  }: Pick<HomeObservation, 'verdict' | 'parts'> & Partial<Pick<HomeObservation, 'probes'>>,
   replication: ReplicationState,
   write?: Topology['write'],
 ): Proposal {
@@ -27,12 +32,19 @@ export function proposeMethod(
   const areUsersServed =
     parts.frontDoor === 'healthy' && parts.capacity !== 'lost' && (!write?.known || write.value.isAccepted);
   if (replication === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
+  const database = doesHomeWriteUnrepaired(probes, write) ? 'impaired' : parts.database;
   // Only home's RDS API reports the database's status. A status in either of the two checks therefore shows that the
   // API can accept a switchover.
-  const isDatabaseAnswering = parts.database === 'healthy' || parts.database === 'impaired';
+  const isDatabaseAnswering = database === 'healthy' || database === 'impaired';
   if (isDatabaseAnswering && replication === 'copies') return 'switchover';
-  return areUsersServed && parts.database !== 'lost' ? 'stay' : 'failover';
+  return areUsersServed && database !== 'lost' ? 'stay' : 'failover';
 }
+
+/** Returns whether home's database needs repair, and has accepted a test write. Its probe's detail is RDS's status. */
+export const doesHomeWriteUnrepaired = (probes: HomeObservation['probes'], write: Topology['write']): boolean =>
+  write?.known === true &&
+  write.value.isAccepted &&
+  probes.some(({ part, detail }) => part === 'database' && mayWorkUnrepaired(detail));
 
 type ProposalFacts = Pick<Topology, 'home' | 'database' | 'write'> & Partial<Pick<Topology, 'frontDoors' | 'traffic'>>;
 

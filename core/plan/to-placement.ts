@@ -203,10 +203,15 @@ function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer
   const probes = samples.slice(-2).flatMap((sample) => sample.probes.find(({ part }) => part === 'frontDoor') ?? []);
   // Prefer a sample with mixed results. In a partial outage, all probes of one sample may pass or fail by chance.
   const probe = probes.findLast(({ checks }) => checks && areChecksMixed(checks)) ?? probes.at(-1);
-  const { result = 'untold', detail = NOT_ASKED_TEXT, checks, closed } = probe ?? {};
+  const { result = 'untold', detail = NOT_ASKED_TEXT, checks, closed, hasNoAddress } = probe ?? {};
   if (closed === 'alive' || closed === 'unknown')
     return unknown(detail, closed === 'alive' ? CLOSED_BUT_ALIVE_CODE : CLOSED_CODE);
-  const evidence = { detail, ...(checks && { checks }), ...(closed && { closed }) };
+  const evidence = {
+    detail,
+    ...(checks && { checks }),
+    ...(closed && { closed }),
+    ...(hasNoAddress && { hasNoAddress }),
+  };
   if (checks !== undefined && doHalfOfChecksPass(checks)) return known({ result: 'ok', ...evidence });
   const isAnswer = result === 'ok' || result === 'failing' || result === 'fenced' || result === 'silent';
   return isAnswer ? known({ result, ...evidence }) : unknown(detail);

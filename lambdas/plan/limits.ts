@@ -55,7 +55,7 @@ export const STATUS_LIMITS: ObservationLimits = {
   checkCount: COUNTED_CHECKS,
 };
 
-/** The limits for a status list. It reads no DNS records, because Route 53 allows an account only 10 calls a second. */
+/** The limits for a status list. They omit DNS records, because Route 53 allows an account only 10 calls a second. */
 export const createFleetLimits = (): ObservationLimits => ({
   ...STATUS_LIMITS,
   dnsRecordScope: 'none',

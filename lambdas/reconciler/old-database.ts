@@ -1,3 +1,4 @@
+import { takesNoWrites } from '../../core/data/database-state.ts';
 import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
@@ -16,7 +17,7 @@ export async function noteOldDatabaseAnswer(
   if (ended === undefined || !wasHomeLost || !isStandbyDetachedBy(operation)) return;
   if (notes.some(({ note }) => note.kind === 'old-database-answers')) return;
   const { cluster } = getRegionPlacement(await guard.observePlacement(), plan.from);
-  if (!cluster?.known || cluster.value.isDown) return;
+  if (!cluster?.known || takesNoWrites(cluster.value)) return;
   await ledger.append(ledger.op(id), () => ({
     type: 'step-noted',
     by: 'muster:reconciler',

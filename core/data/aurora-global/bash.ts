@@ -59,7 +59,7 @@ has_serving_instance() {
     --query 'DBInstances[].DBInstanceStatus') || return 1
   for status in $statuses; do
     case $status in
-      None | creating | deleting | failed | inaccessible-* | incompatible-* | insufficient-capacity | rebooting | restore-error | starting | stopped | stopping | storage-full) ;;
+      None | creating | deleting | failed | inaccessible-* | incompatible-* | insufficient-capacity | rebooting | restore-error | starting | stopped | stopping | storage-full | upgrade[-_]failed) ;;
       *) return 0 ;;
     esac
   done

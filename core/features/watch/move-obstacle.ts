@@ -60,7 +60,7 @@ function describeDatabaseObstacle(
   const { holder, proof } = findNewestData(app, facts);
   if (holder === 'home' && proof !== 'replication')
     return `There is NO STANDBY to move to: the database in ${app.standby} is stale or gone. Delete nothing.`;
-  const writerRefusal = checkWriterRuns(app, facts, 'standby');
+  const writerRefusal = checkWriterRuns(app, { ...facts, write: placement.write }, 'standby');
   if (writerRefusal !== undefined) return formatRefusal(writerRefusal);
   const refusal = holder === 'standby' ? undefined : findPromoteRefusal(app, facts);
   if (refusal !== undefined) return `${describeRefusalCause(refusal)} Delete nothing.`;

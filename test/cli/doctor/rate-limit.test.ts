@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkRateLimit } from '../../../cli/doctor/rate-limit.ts';
-import * as web from '../../../lambdas/aws/web.ts';
 
 test.each([
   [10, 429, 'ok'],
@@ -30,7 +30,9 @@ test.each([
 });
 
 test('doctor asks no invented host beside a mock of AWS', async () => {
-  const send = vi.spyOn(web, 'sendHttpsRequest').mockRejectedValue(new Error('sent'));
+  const send = vi.spyOn(https, 'request').mockImplementation(() => {
+    throw new Error('sent');
+  });
   vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:9');
   onTestFinished(() => {
     vi.unstubAllEnvs();

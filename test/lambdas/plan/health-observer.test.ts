@@ -219,11 +219,11 @@ test.each(['healthy', 'unused'])(
   },
 );
 
-test('HTTP 429 fails, and names the rate limit only beside passes', async () => {
+test('HTTP 429 fails, and says that the limit may hit Muster alone', async () => {
   expect((await observe({ home: 429, name: 429 })).home).toMatchObject({
-    value: { result: 'failing', detail: 'HTTP 429' },
+    value: { result: 'failing', detail: 'HTTP 429 (a rate limit may hit Muster alone: allow bursts)' },
   });
   send.mockResolvedValueOnce({ status: 200, body: '', headers: {} });
   const { detail } = await new HealthObserver(shop(), { timeout_ms: 3_000, checkCount: 10 }).probeHome();
-  expect(detail).toBe('1 of 10 checks pass, others get HTTP 429 (a rate limit must let 20 checks a second pass)');
+  expect(detail).toBe('1 of 10 checks pass, others get HTTP 429 (a rate limit may hit Muster alone: allow bursts)');
 });

@@ -41,6 +41,9 @@ const refuse = (region: string, code: string) =>
 
 test.each<[string, string, Partial<VerdictRecords>]>([
   ['a sound application', 'ready', {}],
+  ['a failing ECS in the standby', 'unknown', refuse(STANDBY, 'silent')],
+  ['a throttled ECS in the standby', 'ready', refuse(STANDBY, 'throttled')],
+  ['a standby database that does not follow', 'unknown', watch(placementOf({ hasNoFollower: true }))],
   ['a warning', 'ready', find('warn', 'ttl')],
   ['a failure of arming', 'ready', find('fail', 'armed x')],
   ['a failed check', 'not-ready', find('fail', 'key')],
