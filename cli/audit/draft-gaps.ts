@@ -59,6 +59,8 @@ export function listDraftGaps(
   });
 }
 
+const toOnlySide = ([side, other]: readonly Side[]): Pick<Wording, 'side'> => (side && !other ? { side } : {});
+
 function describePart(keys: readonly OpenKey[], side: Side | null, inventory: Inventory): Wording {
   const { part, path } = keys[0] ?? {};
   const label = LABELS_BY_SECTION[path?.[0] ?? ''] ?? (part ? `the ${part}` : 'a part of it');
@@ -73,7 +75,7 @@ function describePart(keys: readonly OpenKey[], side: Side | null, inventory: In
   if (detail !== '') return { what: `${label} was seen only in part. Not seen${detail}` };
   const sides = side ? [side] : SIDES.filter((each) => missing.some((key) => key.side === each));
   const regions = sides.map((each) => inventory[each].region).join(' or ');
-  return { what: `${label} was not seen${regions && ` in ${regions}`}` };
+  return { what: `${label} was not seen${regions && ` in ${regions}`}`, ...toOnlySide(sides) };
 }
 
 function describeDatabase({ database }: ApplicationDraft, inventory: Inventory): Wording | undefined {
@@ -90,9 +92,11 @@ function describeDatabase({ database }: ApplicationDraft, inventory: Inventory):
 /** Describes a DNS name or a target that was not seen. Returns undefined if all were seen. */
 function describeEntrance(draft: ApplicationDraft, inventory: Inventory): Wording | undefined {
   const { traffic } = draft;
-  const regions = SIDES.filter((side) => traffic[side].kind !== 'known').map((side) => inventory[side].region);
+  const sides = SIDES.filter((side) => traffic[side].kind !== 'known');
+  const regions = sides.map((side) => inventory[side].region);
   const target = isBehindApiGateway(draft, inventory) ? 'API' : 'load balancer';
-  if (regions.length > 0) return { what: `its ${target} in ${regions.join(' and ')} was not seen` };
+  if (regions.length > 0)
+    return { what: `its ${target} in ${regions.join(' and ')} was not seen`, ...toOnlySide(sides) };
   if (traffic.record.kind === 'known' && (traffic.zoneId.kind === 'known' || traffic.accelerator)) return undefined;
   const consequence = 'so how users would move was not checked';
   return hasOutsideDns(draft, inventory)

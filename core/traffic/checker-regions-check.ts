@@ -3,7 +3,16 @@ import { canRegionPassAlone } from '../aws/checkers.ts';
 import { isTargetInSourceRegion } from '../aws/record-sets.ts';
 import { getStandbyCheckId } from '../base/config/serves.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
-import { type CheckOutcome, checkEach, PASS, type ReadAws, type ReadinessCheck, skip, warn } from '../checks/check.ts';
+import {
+  type CheckOutcome,
+  checkAt,
+  checkEach,
+  PASS,
+  type ReadAws,
+  type ReadinessCheck,
+  skip,
+  warn,
+} from '../checks/check.ts';
 import { readTrafficRecords } from './read-records.ts';
 import { listHealthCheckIds, readHealthCheck } from './record-health.ts';
 
@@ -23,8 +32,12 @@ export const checkerRegionsCheck: ReadinessCheck = {
     );
     const standbyCheckId = getStandbyCheckId(app);
     return [
-      ...(await checkEach(listHealthCheckIds(homeSets), (id) => checkRegions(read, id, app.home))),
-      ...(await checkEach(standbyCheckId ? [standbyCheckId] : [], (id) => checkRegions(read, id, app.standby))),
+      ...(await checkEach(listHealthCheckIds(homeSets), (id) =>
+        checkAt({ side: 'home' }, () => checkRegions(read, id, app.home)),
+      )),
+      ...(await checkEach(standbyCheckId ? [standbyCheckId] : [], (id) =>
+        checkAt({ side: 'standby' }, () => checkRegions(read, id, app.standby)),
+      )),
     ];
   },
 };
