@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
+import { DISPUTE_FINDING_ID } from '../../../core/data/dispute-finding.ts';
 import { createNextPlacementRecord } from '../../../core/engine/placement-history.ts';
 import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
 import { formatFailbackList, listFailbackEntries } from '../../../core/features/groups/failback-list.ts';
 import { buildOverview } from '../../../core/features/home-tab/overview.ts';
 import { listHomeRows } from '../../../core/features/home-tab/rows.ts';
 import { renderNextButtons } from '../../../core/features/status/buttons.ts';
+import { formatStatusList } from '../../../core/features/status/status-list-message.ts';
 import { formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { collectWatchEvidence } from '../../../core/features/watch/availability.ts';
 import { findMoveObstacle } from '../../../core/features/watch/move-obstacle.ts';
@@ -22,16 +25,26 @@ import { HOME, later, STANDBY, shop } from '../fixture.ts';
 import { config as base, over, type Scene, topologyOf } from '../messages-world.ts';
 import { statusOf } from '../status-world.ts';
 
-const app = { ...shop(base), verify: { ...shop(base).verify, needsWriter: false } };
-const config = { ...base, applications: { shop: app } };
+const SHOP = { ...shop(base), verify: { ...shop(base).verify, needsWriter: false } };
+const BOTH = { ...SHOP, serves: 'both', database: { ...SHOP.database, writesThrough: 'global' } } as const;
 const at = later(3_600);
 const SELF_TEST = { state: 'passed', at, passedAt: null, why: null, commandAt: null } as const;
+const STALE_STANDBY = {
+  kind: 'standby',
+  operation: 'failback-shop',
+  region: STANDBY,
+  isStandbyStale: true,
+  reprotectCommand: '/dr reprotect shop',
+} as const;
+const STOPPED = SHOP.services.map(({ name }) =>
+  known({ name, region: STANDBY, min: 0, max: 0, desired: 0, running: 0, healthy: 0 }),
+);
 const STRAY_SET = { name: 'shop.example.com', type: 'A', target: '192.0.2.1' };
 const SETS_BY_FINDING = {
   'not-movable': ['a', 'b'].map((setIdentifier) => ({ ...STRAY_SET, setIdentifier, routing: 'multivalue answer' })),
   'dead-address': [
     { ...STRAY_SET, setIdentifier: 'a', routing: 'failover PRIMARY' },
-    { ...STRAY_SET, setIdentifier: 'b', routing: 'failover SECONDARY', target: app.traffic.standby.target },
+    { ...STRAY_SET, setIdentifier: 'b', routing: 'failover SECONDARY', target: SHOP.traffic.standby.target },
   ],
 } satisfies Record<string, readonly RecordSetSummary[]>;
 
@@ -40,6 +53,10 @@ interface State extends Scene {
   readonly doUsersFail?: boolean;
   readonly doesStandbyFail?: boolean;
   readonly isStandbyDatabaseDown?: boolean;
+  readonly change?: Partial<WatchedTopology>;
+  readonly app?: ApplicationConfig;
+  /** The databases no longer replicate. */
+  readonly parted?: 'disputed' | 'stale';
   readonly finding?: keyof typeof SETS_BY_FINDING;
 }
 
@@ -62,16 +79,29 @@ function observe(state: State): WatchedTopology {
     homeDatabase: known({ ...database, standbyCluster: known(homeCluster) }),
     frontDoors: { users: toAnswer(state.doUsersFail), standby: { frontDoor: toAnswer(state.doesStandbyFail) } },
     ...(state.isPromoted && { intendedRegion: STANDBY, lastWriter: findLastWriter([over().operation()]) }),
-    ...(state.verdict === 'lost' && { homeServices: app.services.map(() => unknown('no answer', 'silent')) }),
+    ...(state.verdict === 'lost' && { homeServices: SHOP.services.map(() => unknown('no answer', 'silent')) }),
+    ...(state.parted && {
+      database: known({
+        ...database,
+        members: database.members.slice(0, 1),
+        standbyCluster: known({
+          ...cluster,
+          ...(state.parted === 'stale' && { successorArn: homeCluster.arn, memberOf: homeCluster.arn }),
+        }),
+      }),
+    }),
+    ...state.change,
   };
 }
 
 /** Returns what each view shows. Only the planners read the DNS records. */
 function show(state: State) {
+  const { app = SHOP } = state;
+  const config = { ...base, applications: { shop: app } };
   const topology = observe(state);
   const placement = toPlacement(topology, app);
   const operations = state.isPromoted ? [over().operation()] : [];
-  const findings = (state.finding ? [state.finding] : []).map(
+  const findings = (state.finding ? [state.finding] : state.parted === 'disputed' ? [DISPUTE_FINDING_ID] : []).map(
     (id) => ({ checks: ['record-sets'], verdict: 'fail', id, what: id, fix: 'repair it', since: at }) as const,
   );
   const records = {
@@ -82,7 +112,8 @@ function show(state: State) {
     findings: NO_FINDINGS,
     watched: createNextPlacementRecord(undefined, placement),
   };
-  const status = statusOf({ topology, recent: operations, records, now: at }, config);
+  const stale = state.parted === 'stale' && { followUps: [STALE_STANDBY] };
+  const status = { ...statusOf({ topology, recent: operations, records, now: at }, config), ...stale };
   const overview = buildOverview(
     'shop',
     app,
@@ -101,12 +132,13 @@ function show(state: State) {
     ...findMoveObstacle(app, placement, topology),
     ...findRecordObstacles(app, findings, placement),
   } as const;
-  const toDo = /move it home.*/.exec(formatShortStatus(status, config, SELF_TEST));
+  const toDo = /move it home.*|\/dr put-back/.exec(formatShortStatus(status, config, SELF_TEST));
   const entries = listFailbackEntries([{ application: 'shop', wave: 1 }], [overview]);
   const reworded = { ...change, fails: change.fails.map(() => 'x'), works: change.works.map(() => 'x') };
   return {
     status: JSON.stringify([renderNextButtons(status), toDo]),
-    homeTab: JSON.stringify(listHomeRows([overview], config, at)[0]?.button),
+    statusList: formatStatusList([status]),
+    homeTab: JSON.stringify(listHomeRows([{ ...overview, ...stale }], config, at)[0]?.button),
     alert: JSON.stringify(renderWatchMessage(config, 'shop', app, change)),
     page: formatOutagePagerText('shop', change, app),
     pageWithRewordedProbes: formatOutagePagerText('shop', reworded, app),
@@ -115,7 +147,15 @@ function show(state: State) {
 }
 
 const listOffers = (text: string): string =>
-  ['promote', 'failback'].filter((move) => new RegExp(`(open-|/dr )${move}`).test(text)).join() || 'no move';
+  ['promote', 'failback', 'reprotect', 'take-out', 'put-back']
+    .filter((move) => new RegExp(`(open-|/dr |can still )${move}`).test(text))
+    .join() || 'no move';
+
+/** The status's list has one short line, which may leave the move out, but never offers another. */
+function expectOffers({ statusList = '', ...views }: Record<string, string>, move: string): void {
+  for (const [view, text] of Object.entries(views)) expect.soft(listOffers(text), `${view}: ${text}`).toBe(move);
+  expect.soft([move, 'no move'], statusList).toContain(listOffers(statusList));
+}
 
 const LOST: State = { verdict: 'lost', doUsersFail: true };
 const FAILING: State = { parts: { frontDoor: 'impaired' }, doUsersFail: true };
@@ -139,12 +179,45 @@ test.each<[string, string, State, refusal?: string]>([
   ['Route 53 leaves the failing standby', 'failback', { ...FAILING_AWAY, traffic: 'home' }],
   ['the new writer is down', 'no move', { ...FAILING_AWAY, isStandbyDatabaseDown: true }, 'switchover-needs-writer'],
 ])('if %s, all views offer: %s', (_, move, state, refusal = undefined) => {
-  for (const [view, text] of Object.entries(show(state))) expect.soft(listOffers(text), view).toBe(move);
+  expectOffers(show(state), move);
   const topology = { ...(state.finding && { recordSets: known(SETS_BY_FINDING[state.finding]) }), ...observe(state) };
   // Only a strategy that leaves the records alone can have a dead address.
-  const planned = state.finding === 'dead-address' ? { ...app, traffic: shop().traffic } : app;
+  const planned = state.finding === 'dead-address' ? { ...SHOP, traffic: shop().traffic } : SHOP;
   const plan = (state.isPromoted && move !== 'promote' ? planFailback : planPromote)('shop', planned, topology);
   expect(plan.ok ? undefined : plan.failure.code).toBe(refusal);
+});
+
+test.each<[string, string, State, listed: string]>([
+  ['DNS leads nowhere', 'no move', { ...AWAY, traffic: 'neither', doUsersFail: true }, 'check the routing'],
+  [
+    'the standby fails, and the unused home answers with errors',
+    'failback',
+    { ...FAILING_AWAY, parts: { frontDoor: 'impaired' } },
+    `Parts of ${HOME} fail`,
+  ],
+  ['the data is disputed', 'no move', { ...FAILING, traffic: 'mixed', parted: 'disputed' }, 'newest data'],
+  [
+    'a serving standby fails',
+    'take-out',
+    { app: BOTH, verdict: 'healthy', traffic: 'mixed', doesStandbyFail: true },
+    '/dr take-out',
+  ],
+])('if %s, all views offer: %s, and the list says why', (_, move, state, listed) => {
+  const views = show(state);
+  expectOffers(views, move);
+  expect(views.statusList).toContain(listed);
+});
+
+test.each<[string, string, State]>([
+  [
+    'the standby is stale',
+    'reprotect',
+    { verdict: 'healthy', parted: 'stale', doesStandbyFail: true, change: { standbyServices: STOPPED } },
+  ],
+  ['the standby is out and well', 'put-back', { app: BOTH, verdict: 'healthy', change: { isStandbyOut: known(true) } }],
+])('if %s, the views that need no outage offer: %s', (_, move, state) => {
+  const { homeTab, status, statusList } = show(state);
+  expectOffers({ homeTab, status, statusList }, move);
 });
 
 test('a view that offers no move names the obstacle', () => {

@@ -1,0 +1,57 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { Operation } from '../../engine/operation.ts';
+import type { VerdictRecords } from '../../engine/verdict/verdict.ts';
+import { doChecksPass, getChecks } from '../../plan/checks.ts';
+import { findObstacle } from '../../plan/obstacles.ts';
+import { toPlacement } from '../../plan/to-placement.ts';
+import type { Topology } from '../../plan/topology.ts';
+import { mayUsersFail } from '../../plan/watch-findings.ts';
+import { toPlacementFacts } from '../watch/move-facts.ts';
+import { findRecordObstacles, type RecordObstacles } from '../watch/record-obstacles.ts';
+import type { ApplicationStatus } from './data.ts';
+
+export function buildRecordObstacles(
+  app: ApplicationConfig,
+  topology: Topology,
+  { readiness }: VerdictRecords,
+  doUsersFail: boolean,
+): RecordObstacles {
+  const { deadAddress, unmovableRecords } = findRecordObstacles(app, readiness.findings, toPlacement(topology, app));
+  const preventsFailback = findObstacle('failback', (obstacle) => obstacle === 'dead-address', doUsersFail);
+  return {
+    ...(deadAddress && preventsFailback && topology.intendedRegion === app.standby && { deadAddress }),
+    // If the status has asked for the records, its plan of the promote knows better.
+    ...(unmovableRecords && topology.recordSets === undefined && { unmovableRecords }),
+  };
+}
+
+export function findOutageObstacles(
+  app: ApplicationConfig,
+  topology: Topology,
+  move: Operation | undefined,
+  seen: Pick<ApplicationStatus, 'users'> & { readonly hasTwoWriters: boolean },
+): Pick<ApplicationStatus, 'outageObstacles'> {
+  if (seen.hasTwoWriters || !mayUsersFail(seen.users)) return {};
+  const promote = topology.intendedRegion === app.standby ? move : undefined;
+  // A promote that has not succeeded may still be completed.
+  if (promote !== undefined && promote.ended?.outcome !== 'succeeded') return {};
+  const { obstacles, place } = toPlacementFacts(
+    toPlacement(topology, app),
+    app,
+    promote,
+    topology.earlier?.passedWhilePassive,
+  );
+  const ofFailback = place === 'standby' ? (['routed-nowhere', 'home-no-better'] as const) : [];
+  const outageObstacles = (['writes-need-check', ...ofFailback] as const).filter((one) => obstacles[one] === true);
+  return outageObstacles.length > 0 ? { outageObstacles } : {};
+}
+
+/** Returns whether a finished promote looks incomplete only because the standby fails. */
+export function failsInStandby(app: ApplicationConfig, topology: Topology, move: Operation | undefined): boolean {
+  const { frontDoors, home, intendedRegion } = topology;
+  if (move?.ended?.outcome !== 'succeeded' || intendedRegion !== app.standby || home.verdict !== 'healthy')
+    return false;
+  const answer = frontDoors?.standby.frontDoor;
+  const isFailing = answer?.known === true && !doChecksPass(getChecks(answer.value));
+  return isFailing && toPlacementFacts(toPlacement(topology, app), app, move).place === 'standby';
+}
