@@ -29,6 +29,11 @@ test('records that the home region has recovered and serves users', () => {
   ]);
 });
 
+test('records that a fence hides whether the application has recovered', () => {
+  expect(changes({ home: 'fenced' })[0]?.data).toMatchObject({ verdict: 'healthy', isApplicationUnchecked: true });
+  expect(changes({})[0]?.data).not.toHaveProperty('isApplicationUnchecked');
+});
+
 test('does not record users as served while the watch has an open alert', () => {
   const findings = { ...NO_FINDINGS, alert: { since: later(0), isPartial: true } };
   const events = listPlacementEvents(operationWith(), shop(), placementOf({ seconds: 200 }), findings);

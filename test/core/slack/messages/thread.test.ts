@@ -141,6 +141,11 @@ describe('an operation’s Slack thread', () => {
       /\*us-east-1 is healthy again\.\* RDS: ok\. Abort if it stays healthy\. This forced move may lose the writes that it takes now$/,
     ],
     [
+      'no recovery of an application that it cannot check',
+      of('home-observed', { verdict: 'healthy', says: 'x', isApplicationUnchecked: true }),
+      /answers, but Muster cannot check the application there\.\* X$/,
+    ],
+    [
       'that home answers in part',
       of('home-observed', { verdict: 'impaired', says: 'x' }),
       /answers in part again\.\*.*Abort is still possible$/,
