@@ -22,7 +22,8 @@ type StreakContext = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>
 /** Returns since when every check has passed, in Unix milliseconds. A pause of the step resets the series. */
 function findPassingSince_ms({ operation, state }: Pick<StreakContext, 'operation' | 'state'>): number | undefined {
   const lastNote = operation.notes.findLast(
-    ({ step, at }) => step === 'verify' && at >= getLastDecisionTime(operation, state),
+    ({ step, at, note }) =>
+      step === 'verify' && note.kind !== 'further-writes' && at >= getLastDecisionTime(operation, state),
   )?.note;
   return lastNote?.kind === 'checks-pass' ? Date.parse(lastNote.since) : undefined;
 }
