@@ -17,6 +17,8 @@ export interface Posted {
   readonly hasEnded: boolean;
   /** The facts that the message states about the application. Empty if the message is about another application. */
   readonly claims: MessageClaims;
+  /** The message names a failed test write. Such a doubt makes no claim about users. */
+  readonly doubtsWrites?: boolean;
 }
 
 export function readPost(world: World, message: Message, application: string): Posted {
@@ -28,6 +30,7 @@ export function readPost(world: World, message: Message, application: string): P
     isInChannel: message.thread_ts === undefined || message.broadcast,
     operation: shown?.operation,
     hasEnded: shown?.phase === 'ended',
+    doubtsWrites: /test writes? gets? /.test(JSON.stringify(message.blocks)),
     claims:
       readRowClaims(message.blocks, application) ??
       readListReplyClaims(world, message, application) ??

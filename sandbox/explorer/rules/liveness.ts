@@ -5,6 +5,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { needsRoute53 } from '../../world/kinds/traffic.ts';
 import { getNormalCapacity } from '../../world/seed-services.ts';
+import { doOnlyWritesFail } from '../failing-writes.ts';
 import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
@@ -101,13 +102,16 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
 
   /** After 6 minutes of outage with no operation that could end it, the newest message about users says so. */
   'outage-is-told': ({ stage, app, posts, fail, countMinutes }) => ({
-    onSample: ({ isDown, users }, operation) => {
+    onSample: ({ isDown, routedTo, users }, operation) => {
       const isAlone = app.config.watch && isDown && !canMoveUsers(operation) && !stage.isHindered('slack', 'observing');
       if (countMinutes(isAlone) <= 6) return;
       // People read the channel from below: an edit of an older message is no news.
-      const messages = new Map(posts.filter(({ isInChannel }) => isInChannel).map((one) => [one.id, one.claims.users]));
-      const newest = [...messages.values()].findLast((claim) => claim !== undefined);
-      if (newest !== undefined && newest.canWrite !== 'all') return;
+      const messages = new Map(posts.filter(({ isInChannel }) => isInChannel).map((one) => [one.id, one]));
+      const isDoubtEnough = doOnlyWritesFail(stage, { routedTo });
+      const newest = [...messages.values()].findLast(
+        ({ claims, doubtsWrites }) => claims.users !== undefined || (isDoubtEnough && doubtsWrites),
+      );
+      if (newest !== undefined && newest.claims.users?.canWrite !== 'all') return;
       fail(
         `users meet ${users}, and ${newest ? 'the newest message says that they are served' : 'no message says so'}`,
       );

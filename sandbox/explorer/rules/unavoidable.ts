@@ -1,4 +1,5 @@
 import { frontOf } from '../../world/seed-balancers.ts';
+import { listFailingWriteSpans } from '../failing-writes.ts';
 import type { ApprovedMove } from './excuses.ts';
 import type { Scene, Span } from './rule.ts';
 
@@ -24,6 +25,12 @@ function listUnstoppableReturns(move: ApprovedMove, { app: { config }, stage }: 
     .map(({ at_ms }) => ({ from_ms: at_ms, to_ms: approved_ms + promised_ms }));
 }
 
+/** No test write can try a region before its database is promoted. */
+const listUntriedWrites = ({ committed_ms, operation, promised_ms }: ApprovedMove, { stage }: Scene): Span[] =>
+  listFailingWriteSpans(stage, operation.plan.to)
+    .filter(({ from_ms, to_ms }) => from_ms <= committed_ms && committed_ms < to_ms)
+    .map(({ to_ms }) => ({ from_ms: committed_ms, to_ms: to_ms + promised_ms }));
+
 /** Paged people could have aborted the paused move, and chose to wait. */
 const listChosenWaits = ({ operation, promised_ms }: ApprovedMove, { stage }: Scene): Span[] =>
   stage.unusedAborts
@@ -34,7 +41,7 @@ const listChosenWaits = ({ operation, promised_ms }: ApprovedMove, { stage }: Sc
 /** Returns the times in which Muster had no better choice. Like later faults, they excuse no unannounced loss. */
 export const listUnavoidableSpans = (scene: Scene, moves: readonly ApprovedMove[]): Span[] =>
   moves.flatMap((move) =>
-    [listUnseenShortages, listUnstoppableReturns, listChosenWaits]
+    [listUnseenShortages, listUnstoppableReturns, listUntriedWrites, listChosenWaits]
       .flatMap((list) => list(move, scene))
       .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: Math.min(to_ms, move.until_ms) })),
   );

@@ -49,10 +49,22 @@ const AFTER_THE_ALERT = [
   'home/home/503/20+aborted',
 ];
 
+/** Only `verify` finds a single task that cannot write (docs/reference/watch.md). */
+const FAILING_WRITES = [
+  'home/home/writes-500/100',
+  'away/standby/writes-hang/100',
+  'both/standby/writes-500/100',
+  'home/home/writes-500/100+heals',
+  'home/standby/writes-500/100+unverified',
+  'home/standby/writes-500/25+unverified',
+  'home/both/writes-500/5',
+];
+
 /** Returns the names of the matrix's cells, as `parseCell` reads them. */
 export const listCells = (turns: readonly number[]): string[] => [
   ...turns.flatMap(listTurn),
   ...WITHOUT_A_DEPENDENCY,
   ...HEALTHY,
   ...AFTER_THE_ALERT,
+  ...FAILING_WRITES,
 ];

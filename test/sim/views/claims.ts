@@ -32,6 +32,11 @@ export const CLAIMS = {
     isFalse: ({ isWell }) => isWell,
     madeIn: 'home/home/503/20+aborted',
   },
+  'write-fails': {
+    pattern: /test writes? gets? /,
+    isFalse: ({ isWell }) => isWell,
+    madeIn: 'home/home/writes-500/100',
+  },
   healthy: {
     pattern: /(?<![Ww]hen )(us-east-2|Home) is healthy|"home":"healthy"/,
     // The watch does not judge home while users are away.
@@ -62,7 +67,7 @@ export const CLAIMS = {
   'may-deploy': { pattern: /^exit 0/, isFalse: (_, cell) => lacksLedger(cell), madeIn: HEALTHY },
   /** A promote's plan or dialog that does not mention the outage. */
   calm: {
-    pattern: /^(?!.*(Failed in|Why:|open alert|checks pass|Not known|does not answer)).*REAL promote/s,
+    pattern: /^(?!.*(Failed in|Why:|open alert|checks pass|Not known|does not answer|test write gets)).*REAL promote/s,
     isFalse: ({ failingShare, isAway }) => failingShare > 0 && !isAway,
     madeIn: HEALTHY,
   },

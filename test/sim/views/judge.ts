@@ -8,6 +8,8 @@ const EXCUSED = [
   /\/cloudwatch (home|readiness):ready/,
   // The Home tab shows the outage until the watch's next run.
   /\+moved home:(partly|down)/,
+  // A failed test write may be a broken `verify.writeUrl`, so it changes no verdict on the standby.
+  /^both\/standby\/writes-\S+ \w+:ready/,
   // Without its resolvers Muster is blind, and its views say so.
   /\/resolvers alert:silent/,
   // The list sends one request, and has no watch to correct it.
@@ -21,6 +23,13 @@ function judgeAlert(
   cell: Cell,
   { alert: { pages, posts, truth }, laterPages, sendsHeartbeat, armed }: Played,
 ): string[] {
+  // Failing writes alone may be a broken `verify.writeUrl`, so they are posted, and page no one.
+  if (cell.outage?.fault.onlyWrites)
+    return listTrue({
+      'alert:silent': !truth.isWell && !posts.some((text) => CLAIMS['write-fails'].pattern.test(text)),
+      'alert:served': !truth.isWell && posts.some((text) => CLAIMS.served.pattern.test(text)),
+      'alert:paged': pages.length > 0,
+    });
   const mustPage = truth.failingShare > 0 && !lacks(cell, 'watch');
   const mustNotify = !truth.isAway && !lacks(cell, 'watch') && (cell.outage?.share ?? 0) > NOISE_SHARE;
   return listTrue({
@@ -28,6 +37,7 @@ function judgeAlert(
       ? (lacks(cell, 'sns') ? posts : pages).length === 0
       : mustNotify && pages.length + posts.length === 0,
     'alert:paged': truth.isWell && pages.length > 0,
+    'alert:write-fails': truth.isWell && posts.some((text) => CLAIMS['write-fails'].pattern.test(text)),
     'alert:paged-later': truth.isWell && laterPages.length > 0,
     'alert:heartbeat': lacksLedger(cell) && sendsHeartbeat,
     'armed:moved': armed?.hasMovedEarly,

@@ -19,7 +19,8 @@ export interface Truth {
 }
 
 export interface Answer {
-  readonly view: View;
+  /** `move` is the message of a promote that is stuck at `verify`. */
+  readonly view: View | 'move';
   readonly text: string;
   readonly truth: Truth;
 }
@@ -73,6 +74,7 @@ function getPatience_min(cell: Cell): number {
   const { users, outage, dependency } = cell;
   if (dependency !== undefined) return lacks(cell, 'lag', 'cloudwatch') ? 12 : 6;
   if (outage === undefined) return 12;
+  if (outage.fault.onlyWrites) return cell.has('unverified') ? 0 : 4;
   if (users === 'away' && outage.side === 'home') return 2;
   if (outage.share > 0.2) return 30;
   return users === 'home' && outage.side === 'standby' ? 6 : 45;
@@ -82,6 +84,15 @@ async function promote(story: Story): Promise<void> {
   await story.ask('promote shop');
   await story.attendUntil(() => false);
   if (story.listOperations().at(-1)?.ended?.outcome !== 'succeeded') throw new Error('the promote did not succeed');
+}
+
+/** Returns the promote's message when `verify` has paused, or when the promote has ended. */
+async function promoteUntilVerifyPauses(story: Story, cell: Cell): Promise<Answer> {
+  const readNotifications = followNotifications(story);
+  await story.ask('promote shop');
+  await story.attendUntil(() => story.findOpenOperation()?.steps.get('verify')?.status === 'paused');
+  await story.wait(1);
+  return { view: 'move', text: readNotifications().posts.join('\n'), truth: readTruth(story, cell) };
 }
 
 async function requestAndAbort(story: Story): Promise<void> {
@@ -161,8 +172,9 @@ export const playCell = (cell: Cell): Promise<Played> =>
     const alert = { ...readNotifications(), truth: readTruth(story, cell) };
     await playAfterAlert(story, cell);
     if (lacks(cell, 'watch', 'ledger-writes')) await story.wait(WATCH_LATE_MIN - getElapsed_min());
+    const moves = cell.has('unverified') ? [await promoteUntilVerifyPauses(story, cell)] : [];
     const readLater = followNotifications(story);
-    const answers = await readViews(story, cell);
+    const answers = [...moves, ...(await readViews(story, cell))];
     const laterPages = readLater().pages;
     const sendsHeartbeat = world.calls.some(
       ({ action, region, at_ms }) =>

@@ -1,0 +1,37 @@
+import { getSide, type Side } from '../../core/base/side.ts';
+import type { ApplicationFault } from '../application/fault.ts';
+import { failApplication, hasDatabase } from './faults.ts';
+import type { Stage, Trouble } from './stage.ts';
+import type { Truth } from './truth.ts';
+
+/** One of the standby's four tasks holds connections to the old writer. Only `verify` sends enough writes to find it. */
+export const ONE_STALE_TASK = 'standby-task-cannot-write';
+
+const FAULTS: Readonly<Record<string, { readonly side: Side; readonly fault: ApplicationFault }>> = {
+  'home-writes-fail': { side: 'home', fault: { status: 500 } },
+  'home-writes-hang': { side: 'home', fault: { how: 'hang' } },
+  'standby-writes-fail': { side: 'standby', fault: { status: 500 } },
+  'standby-writes-hang': { side: 'standby', fault: { how: 'hang' } },
+  [ONE_STALE_TASK]: { side: 'standby', fault: { status: 500, share: 1 / 4, inTurn: true } },
+};
+
+/** Faults in which users' writes fail, while the health check passes and AWS reports nothing. */
+export const FAILING_WRITES: Readonly<Record<string, Trouble>> = Object.fromEntries(
+  Object.entries(FAULTS).map(([what, { side, fault }]): [string, Trouble] => [
+    what,
+    {
+      ...failApplication(side, { ...fault, onlyWrites: true }),
+      fits: (app) => hasDatabase(app) && app.watch && app.verify.writeUrl !== undefined,
+    },
+  ]),
+);
+
+/** Returns whether users meet such a fault now. Muster cannot tell it from a broken `verify.writeUrl`, and pages no one. */
+export const doOnlyWritesFail = (stage: Stage, { routedTo }: Pick<Truth, 'routedTo'>): boolean =>
+  Object.entries(FAULTS).some(([what, { side }]) => {
+    const region = stage.app.config[side];
+    return stage.faults.has(what) && stage.serves(region) && (routedTo ?? region) === region;
+  });
+
+export const listFailingWriteSpans = ({ app, faultSpans }: Stage, region: string): Stage['faultSpans'] =>
+  faultSpans.filter(({ what = '' }) => FAULTS[what]?.side === getSide(app.config, region));
