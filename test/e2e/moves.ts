@@ -33,7 +33,12 @@ export async function countOrders(
 }
 
 /** Compares what Slack was told of a move with the rows in PostgreSQL and with what users had. */
-async function checkMove(world: World, played: Played, first: Order, to: Region): Promise<readonly Order[]> {
+export async function checkMove(
+  world: World,
+  played: Pick<Played, 'root' | 'confirmations'>,
+  first: Order,
+  to: Region,
+): Promise<readonly Order[]> {
   const { root, confirmations } = played;
   await waitFor(
     'the result in Slack',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { checkLoss, checkOneWriter } from './claims.ts';
+import { checkLoss, checkOneWriter, SERVED } from './claims.ts';
 import { countOrders, waitForOrder } from './moves.ts';
 import { readText } from './parts/blocks.ts';
 import { operate, printExcerpt, readAnswer } from './people.ts';
@@ -8,8 +8,7 @@ import { narrate, waitFor } from './support.ts';
 import type { World } from './world.ts';
 
 const HANGING_SHARE = 0.6;
-const GOOD_NEWS =
-  /(?<!whether )shop serves users|Users are served|(?<![Ww]hen )(us-east-1|Home) is healthy|no action needed/;
+const GOOD_NEWS = new RegExp(`${SERVED.source}|(?<![Ww]hen )(us-east-1|Home) is healthy`);
 const VIEWS = ['status shop', 'status', 'readiness shop', 'plan shop', 'promote shop'];
 
 async function checkViews(world: World): Promise<void> {
