@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { SIDES } from '../base/side.ts';
 import { mayWorkUnrepaired } from '../data/database-state.ts';
-import { isTargetOutdated, type Placement } from './placement.ts';
+import { getRegionPlacement, isTargetOutdated, type Placement } from './placement.ts';
 import { getPossibleUserAccess } from './user-access.ts';
 
 /** Describes the faults that look like an outage, but need a repair and no move. Undefined while users fail. Pure. */
@@ -22,7 +22,16 @@ function listDatabaseRepairs({ regions, write, writer }: Placement): readonly st
 }
 
 const listTargetRepairs = (placement: Placement, app: ApplicationConfig): readonly string[] =>
-  SIDES.filter((side) => isTargetOutdated(placement, app[side])).map(
+  SIDES.filter((side) => isTargetOutdated(placement, app[side]) || maySomeUsersReachNewName(placement, app[side])).map(
     (side) =>
       `\`traffic.${side}.target\` is out of date: that name no longer exists. Correct it in muster.yaml, and deploy Muster.`,
   );
+
+/** Where both regions serve, only some users reach the new name. The public name then speaks for no region. */
+function maySomeUsersReachNewName(placement: Placement, region: string): boolean {
+  const { dns, users } = placement;
+  const { frontDoor } = getRegionPlacement(placement, region);
+  return (
+    frontDoor.known && frontDoor.value.hasNoAddress === true && !users.known && dns.known && dns.value.length === 0
+  );
+}

@@ -204,6 +204,7 @@ function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer
   // Prefer a sample with mixed results. In a partial outage, all probes of one sample may pass or fail by chance.
   const probe = probes.findLast(({ checks }) => checks && areChecksMixed(checks)) ?? probes.at(-1);
   const { result = 'untold', detail = NOT_ASKED_TEXT, checks, closed, hasNoAddress } = probe ?? {};
+  if (hasNoAddress && closed === 'alive') return known({ result: 'failing', detail, hasNoAddress });
   if (closed === 'alive' || closed === 'unknown')
     return unknown(detail, closed === 'alive' ? CLOSED_BUT_ALIVE_CODE : CLOSED_CODE);
   const evidence = {

@@ -138,7 +138,7 @@ function formatHome(status: ApplicationStatus): readonly string[] {
   const { lag_ms, lagAge_s: age_s } = database ?? { lag_ms: null, lagAge_s: null };
   const lag = lag_ms === null || age_s === null ? unknown('not seen') : known({ lag_ms, age_s });
   return formatHomeLines(
-    { home, lag, users: status.users },
+    { home, lag, repairs: status.repairs, users: status.users },
     home.region,
     traffic.led.to === standby.region,
     home.isUnconfirmed,

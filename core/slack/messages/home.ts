@@ -32,8 +32,10 @@ export function formatHomeLines(
   {
     home,
     lag,
+    repairs,
     users,
   }: Pick<PlanFacts, 'home' | 'lag'> & {
+    readonly repairs?: string | undefined;
     readonly users?: Pick<JudgedUsers, 'alertSince' | 'isNameClosed' | 'writeDoubt' | 'writeFailure' | 'writeWarning'>;
   },
   region: string,
@@ -46,6 +48,8 @@ export function formatHomeLines(
   const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
     listParts(verdict).map(({ part, says, since }) => {
       if (isAwaitingRecheck) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
+      if (repairs !== undefined && !areUsersElsewhere && (part === 'frontDoor' || part === 'database'))
+        return `• *Needs repair in ${region}:* ${quoteText(says, 300)}.`;
       const sinceText = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
       const failureText = (
         areUsersElsewhere && part === 'frontDoor' ? UNUSED_REGION_FAILURE_TEXTS : FAILURE_TEXTS[part]

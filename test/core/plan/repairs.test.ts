@@ -6,6 +6,7 @@ import { evaluateAvailability } from '../../../core/features/watch/availability.
 import { findOldWriterUse } from '../../../core/plan/old-writer.ts';
 import { isTargetOutdated, type Placement } from '../../../core/plan/placement.ts';
 import { describeRepairs } from '../../../core/plan/repairs.ts';
+import { summarizeUsers } from '../../../core/plan/users.ts';
 import { later, shop } from '../fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY, withRegion } from '../placements.ts';
 
@@ -55,4 +56,10 @@ test.each<[string, Placement]>([
 test('the public name speaks for the standby only while that has the writer', () => {
   expect(isTargetOutdated(withoutName({}, STANDBY), STANDBY)).toBe(false);
   expect(describeRepairs(withoutName({ writer: STANDBY }, STANDBY), shop())).toContain('traffic.standby.target');
+});
+
+test('after the writer has moved, users may still be at home under its new name', () => {
+  const placement = withoutName({ writer: STANDBY });
+  expect(summarizeUsers(placement).canWrite).toBe('unknown');
+  expect(summarizeUsers(withWrite(placement, true))).toMatchObject({ canWrite: 'all', regions: [] });
 });
