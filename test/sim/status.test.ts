@@ -93,7 +93,9 @@ test('the status reports home as unresponsive only after a second check', async 
 });
 
 test('the status of all applications does not call home unresponsive after one timeout', async () => {
-  expect((await ask('status')).text).toMatch(/^(?!.*does not answer).*\*shop .*no answer yet/);
+  const { text } = await ask('status');
+  expect(text).toMatch(/^(?!.*(?<!Route 53 API )does not answer).*\*shop .*no answer yet/);
+  expect(text).toContain('blog is NOT ready to promote');
   await stage.pass(30);
   expect(readNewest()).toMatch(/Checked again.*\*shop .*us-east-1 does not answer/);
 });
