@@ -54,6 +54,14 @@ export function renderServices(draft: ApplicationDraft, pair: RegionPair): strin
   ];
 }
 
+/** The facts of each kind that a draft needs. `getComputeRules` takes only a complete service. */
+export const SERVICE_KINDS: Readonly<
+  Record<ServiceDraft['kind'], { readonly placeholder: string; readonly canRestart: boolean }>
+> = {
+  ecs: { placeholder: '{ cluster: ..., service: ... }', canRestart: true },
+  ec2: { placeholder: '{ group: ... }', canRestart: false },
+};
+
 function renderService(service: ServiceDraft, pair: RegionPair, servesBoth: boolean): string[] {
   const formatLocation = (location: ServiceDraft['resources']['home']): string => {
     const { targetGroupArns } = location;
@@ -70,7 +78,7 @@ function renderService(service: ServiceDraft, pair: RegionPair, servesBoth: bool
         : `group: ${toYamlScalar(location.name)}`;
     return `{ ${identifiers}${groupField} }${groupNote}`;
   };
-  const placeholder = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
+  const { placeholder } = SERVICE_KINDS[service.kind];
   const standby: SearchResult<ServiceDraft['resources']['home']> = service.resources.standby;
   return [
     `      - kind: ${service.kind}`,

@@ -98,7 +98,7 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
     'cli/discover/edges.ts': 3,
     'cli/discover/routed-names.ts': 1,
     'cli/discover/services.ts': 1,
-    'cli/discover/write-application.ts': 2,
+    'cli/discover/write-application.ts': 1,
     'cli/discover/write-both-regions.ts': 1,
     'cli/discover/write-unmoved.ts': 1,
   },
