@@ -29,14 +29,14 @@ function runCopy(shard: string | Buffer, cases = '') {
 
 // macOS has bash 3, which lacks the script's tables.
 describe.runIf(process.platform === 'linux')('.ci/run', () => {
-  test('`all` plays the checks, every part of the tests, and seven end-to-end scenarios', () => {
+  test('`all` plays the checks, every part of the tests, and eight end-to-end scenarios', () => {
     const commands = listCommands('all');
     expect(commands.filter((command) => !command.includes('e2e'))).toEqual([
       'npm run check',
       ...PARTS.map((part) => (part === 'quick' ? 'npm run test' : `npm run test -- --${part}`)),
     ]);
     const scenarios = commands.flatMap((command) => /e2e -- (.*)/.exec(command)?.[1]?.split(' ') ?? []);
-    expect(scenarios.sort()).toEqual(['closed', 'eks', 'forced', 'lost-rows', 'partial', 'planned', 'setup']);
+    expect(scenarios.sort()).toEqual(['closed', 'eks', 'forced', 'lost-rows', 'partial', 'planned', 'setup', 'writes']);
   });
 
   test('the workflow plays the same as `all`, with the shards side by side', () => {
