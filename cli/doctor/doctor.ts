@@ -10,7 +10,7 @@ import { findSignInFailure } from '../access/sign-in.ts';
 import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { checkConfigAndPrintWarnings, readConfig } from '../config-file.ts';
 import { connectToMuster } from '../remote.ts';
-import { runWithUsageErrors } from '../usage.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { checkApplications, isMusterAccount } from './applications.ts';
 import { checkBreakGlass, checkSessionRoles } from './break-glass.ts';
 import { checkBeforeFirstDeploy, checkDeployment, readSlackRequestUrl } from './deployment.ts';
@@ -23,14 +23,16 @@ import { createDoctorReport, type DoctorReport, formatDoctorReport } from './rep
 import { checkSecrets } from './secret.ts';
 import { checkSlack, checkSlackIdPlaceholders } from './slack.ts';
 import { createSlackCaller } from './slack-api.ts';
+import { requestTestPage } from './test-page.ts';
 import { judgeApplications } from './verdicts.ts';
 
-const USAGE = `usage: muster doctor [--break-glass | --before-deploy] [--config FILE] [--json]
+const USAGE = `usage: muster doctor [--break-glass | --before-deploy | --page] [--config FILE] [--json]
 
   Checks that everything that a promote needs exists, changes nothing, and names the next step.
   --break-glass    instead, check your access without Slack: who you are, whether Muster answers, and which regions your
                    sign-in needs
   --before-deploy  check only what muster.yaml names, and not the deployment, which may still differ: for pull requests
+  --page           instead, ask the deployed Muster to page the person on call, as the incident muster-test
   --config FILE    the configuration (default muster.yaml)
   --json           print one JSON object and nothing else
 
@@ -43,6 +45,7 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
       options: {
         'break-glass': { type: 'boolean' },
         'before-deploy': { type: 'boolean' },
+        page: { type: 'boolean' },
         config: { type: 'string' },
         prefix: { type: 'string' },
         json: { type: 'boolean' },
@@ -60,6 +63,13 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
       console.log(values.json === true ? JSON.stringify(report) : formatDoctorReport(report));
       return report.ready ? 0 : 1;
     };
+    if (values.page === true) {
+      if (values['break-glass'] || values['before-deploy'])
+        throw new UsageError('--page cannot be combined with --break-glass or --before-deploy');
+      const config = await readConfig(file);
+      const { region } = toDeploymentTarget(config, prefix);
+      return printReport(await requestTestPage(() => connectToMuster({ region, prefix })), config);
+    }
     if (values['break-glass'] === true) {
       const config = await readConfig(file);
       return printReport(await runBreakGlassChecks(config, prefix), config);

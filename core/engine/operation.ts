@@ -5,6 +5,7 @@ import { type AcceptedAbort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, withFenceRenewed } from './folds/home.ts';
 import { foldActivity, type OperationActivity } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
+import { foldPageFailure, type PageFailure } from './folds/page-failure.ts';
 import { foldRequest, type OperationRequest, readDraftedRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
 import { endResolvedPauses, foldStep, type StepState } from './folds/steps.ts';
@@ -49,6 +50,7 @@ export interface Operation extends CurrentPlan {
   readonly users: readonly UsersObserved[];
   /** During a planned (not forced) move, the region that did not respond in the latest observation. */
   readonly lostRegion?: LostRegion | undefined;
+  readonly pageFailure?: PageFailure | undefined;
   /** When Muster last worked on the operation, and any interruption. Undefined while the operation is only a draft. */
   readonly activity?: OperationActivity;
   /** Undefined if nothing was rolled back yet. */
@@ -135,6 +137,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
   state.home = foldHome(event, state.home);
   foldStep(event, state.steps, state.plan.to);
   foldLostRegion(event, state);
+  foldPageFailure(event, state);
   endResolvedPauses(event.at, state);
   switch (event.type) {
     case 'operation-requested':

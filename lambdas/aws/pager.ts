@@ -1,5 +1,6 @@
 import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
+import { toCallFailure } from '../base/errors.ts';
 
 export interface PagerMessage {
   /** Pages with the same name are one incident. The page with `isResolved` ends it. */
@@ -42,12 +43,20 @@ export async function publishPagerMessage(
     OldStateValue: page.isResolved === true ? 'ALARM' : 'OK',
   });
   const message = { default: page.text, http: alarmJson, https: alarmJson, sms: truncateForSms(subject) };
-  await new SNSClient(createClientConfig(region, retryPolicy)).send(
-    new PublishCommand({
-      TopicArn: topicArn,
-      Subject: subject,
-      MessageStructure: 'json',
-      Message: JSON.stringify(message),
-    }),
-  );
+  await new SNSClient(createClientConfig(region, retryPolicy))
+    .send(
+      new PublishCommand({
+        TopicArn: topicArn,
+        Subject: subject,
+        MessageStructure: 'json',
+        Message: JSON.stringify(message),
+      }),
+    )
+    .catch((error: Error) => {
+      throw Object.assign(error, { isPageFailure: true });
+    });
 }
+
+/** Returns why SNS did not accept a page. Undefined for any other error, such as the ledger's after a page was sent. */
+export const findPageFailure = (error: unknown): string | undefined =>
+  (error as { isPageFailure?: true } | undefined)?.isPageFailure && toCallFailure(error).text;

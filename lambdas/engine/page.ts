@@ -13,6 +13,7 @@ import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
 import { loadGroupOperations } from './groups.ts';
+import { recordPageOutcome } from './page-outcome.ts';
 import type { StepDependencies } from './runner/dependencies.ts';
 
 interface PageText {
@@ -227,7 +228,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
     getCurrentRound(member)?.votes.some(({ choice }) => choice === vote.choice);
   if (((await loadMembersIfGroupRound(operation, deps))?.find(hasSoloVote) ?? operation).id !== operation.id) return;
   try {
-    await publishPagerMessage(
+    const sending = publishPagerMessage(
       topicArn,
       withSlashCommand(
         { incidentName: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
@@ -235,6 +236,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
       ),
       SINGLE_QUICK_TRY,
     );
+    await recordPageOutcome(deps.ledger, operation, sending);
   } catch (error) {
     logError('the page about a decision of one person was not sent', {
       operation: operation.id,

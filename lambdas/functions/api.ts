@@ -1,11 +1,13 @@
 import { findIdentity } from '../../core/base/people.ts';
 import { refuseUnknownPrincipal } from '../../core/engine/principals.ts';
+import { TEST_PAGE_FORM } from '../../core/features/test-page/test-page.ts';
 import { parseCommand } from '../../core/slack/commands.ts';
-import { type InboundRequest, isVoteModal, type SignedRequest } from '../../core/slack/inbound.ts';
+import { type CliResponse, type InboundRequest, isVoteModal, type SignedRequest } from '../../core/slack/inbound.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
+import { forwardTestPage } from '../features/test-page/forward.ts';
 import { invokeForCli } from '../slack/functions.ts';
 import { parsePayload } from '../slack/slack-payloads.ts';
 
@@ -35,14 +37,24 @@ export async function handler(event: UrlEvent): Promise<UrlResponse> {
     return toJsonResponse(403, { refusal: refuseUnknownPrincipal(config, principal) });
   }
   const signedRequest = parseSignedRequest(event);
+  if (signedRequest?.body === TEST_PAGE_FORM)
+    return respondWith(async () => ({
+      said: [],
+      answer: null,
+      data: await forwardTestPage({ config, environment: readEnvironment() }, signedRequest),
+    }));
   const route = signedRequest === undefined ? undefined : routeRequest(signedRequest);
   if (route === undefined) {
     return toJsonResponse(400, {
       error: 'Muster cannot read this request: use the command line of the version that is deployed',
     });
   }
+  return respondWith(() => invokeForCli(readEnvironment(), route.functionName, route.inbound));
+}
+
+async function respondWith(forward: () => Promise<CliResponse>): Promise<UrlResponse> {
   try {
-    return toJsonResponse(200, await invokeForCli(readEnvironment(), route.functionName, route.inbound));
+    return toJsonResponse(200, await forward());
   } catch (error) {
     logError(`not answered: ${String(error)}`);
     return toJsonResponse(502, { error: error instanceof Error ? error.message : String(error) });

@@ -5,6 +5,7 @@ import { formatGrowingLossOverPage, formatGrowingLossPage } from '../../core/sla
 import { listExcessWrites } from '../../core/steps/promote-database/growing-loss.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import { SINGLE_QUICK_TRY } from '../engine/page.ts';
+import { recordPageOutcome } from '../engine/page-outcome.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { RESOLVE_WITHIN_S } from './page-waiting-move.ts';
 
@@ -26,7 +27,8 @@ export async function pageGrowingLoss(
   const resolution = lastPage && ({ isResolved: true } as const);
   const text = resolution ? formatGrowingLossOverPage(move) : formatGrowingLossPage(move, config);
   const page = { incidentName: `${move.id}-loss`, ...text, ...resolution };
-  await publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY);
+  const sending = publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY);
+  await (resolution ? sending : recordPageOutcome(ledger, move, sending));
   const data = { operation: move.id, step: 'promote-database', ...resolution } as const;
   await ledger.append(stream, () => ({ type: 'move-paged', by: 'muster:reconciler', data }), 'newest-only');
 }

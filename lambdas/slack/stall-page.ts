@@ -10,6 +10,7 @@ import { publishPagerMessage } from '../aws/pager.ts';
 import { tryCall } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
 import { SINGLE_QUICK_TRY } from '../engine/page.ts';
+import { recordPageOutcome } from '../engine/page-outcome.ts';
 import type { StepDependencies } from '../engine/runner/dependencies.ts';
 import { recordStepNote } from '../engine/runner/step-events.ts';
 
@@ -36,9 +37,12 @@ export async function updateStallPage(
     ...(isOver ? formatStallOverPage(operation, step) : formatStallPage(operation, step, config)),
     ...(isOver && { isResolved: isOver }),
   };
-  const result = await tryCall(
-    publishPagerMessage(config.paging.topicArn, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY),
+  const sending = publishPagerMessage(
+    config.paging.topicArn,
+    withSlashCommand(page, config.slack.command),
+    SINGLE_QUICK_TRY,
   );
+  const result = await tryCall(isOver ? sending : recordPageOutcome(deps.ledger, operation, sending, step));
   if (!result.ok) logError('the page about a stalled step was not sent', { why: result.failure.text });
   else if (!isOver) await recordStepNote(deps, operation, step, { kind: 'stall-paged' });
 }

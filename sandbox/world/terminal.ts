@@ -24,7 +24,7 @@ const READS_MS = 8_000;
 
 /** A person at a laptop, signed in to AWS. Runs the real command line (client/) with the world's time and network. */
 export class TerminalUser {
-  readonly #connection: MusterConnection;
+  readonly connection: MusterConnection;
 
   /** `principal` is the person's AWS principal, as written in muster.yaml. */
   constructor(world: World, principal: string) {
@@ -32,7 +32,7 @@ export class TerminalUser {
     // Each sitting has new ids, so a person who returns never repeats an earlier request.
     const ids = world.random.split(`terminal/${principal}/${clock.now_ms()}`);
     const caller = { name: `person:${keysOf(principal).accessKeyId}`, region: undefined };
-    this.#connection = {
+    this.connection = {
       url: new URL(deployment.apiUrl),
       region: deployment.region,
       loadCredentials: async () => keysOf(principal),
@@ -58,12 +58,12 @@ export class TerminalUser {
       printError: (line: string) => void err.push(line),
       prompt: async (question: string) => {
         err.push(question);
-        await this.#connection.sleep(reads_ms);
+        await this.connection.sleep(reads_ms);
         return Object.entries(answers).find(([asked]) => question.includes(asked))?.[1];
       },
       isColored: false,
     };
-    const status = await runRemoteCommand(this.#connection, terminal, {
+    const status = await runRemoteCommand(this.connection, terminal, {
       commandText: text,
       shouldPrintJson: json,
       shouldWatch: watch,

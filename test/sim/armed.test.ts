@@ -8,6 +8,7 @@ import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { forgedVote, forgeVote } from '../../sandbox/rehearsal/scenarios/people.ts';
 import { WORKERS } from '../../sandbox/rehearsal/scenarios/workers.ts';
 import { failCalls } from '../../sandbox/world/api-faults.ts';
+import { refusePages } from '../../sandbox/world/refused-pages.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import { calls, play, playScenario, type Run } from './runs.ts';
 
@@ -130,6 +131,29 @@ test('on-call is paged when an automatic failover pauses while Slack is down', a
     },
   });
   expect(listPageDelays_s(run, isPause)).toEqual([within(90)]);
+});
+
+test('a paused automatic failover says in Slack that its page failed', async () => {
+  let texts: readonly string[] = [];
+  const run = await vary('armed-paused-unpaged', {
+    people: async (world) => {
+      const endFault = failCalls(world, { service: 'kms', action: 'VerifyMac', how: '503' });
+      await watchFor(world, 'the approval', () => roundsOf(world)[0]?.decision !== undefined, 900);
+      refusePages(world);
+      await watchFor(
+        world,
+        'a pause',
+        () => runningOperation(world)?.steps.get('promote-database')?.status === 'paused',
+        900,
+      );
+      await world.clock.sleep(20_000);
+      texts = world.slack.workspace.messages.in(world.config.slack.channel).map(({ text }) => text);
+      endFault();
+      await abort(world);
+    },
+  });
+  expect(texts).toContainEqual(expect.stringMatching(/promote.*No one was paged: .*Phone the approvers/));
+  expect(run.result.violations).toEqual([]);
 });
 
 test('a forged automatic approval in the ledger does not move the database', async () => {

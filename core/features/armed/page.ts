@@ -10,6 +10,8 @@ declare module '../../engine/ledger.ts' {
   interface EventData {
     /** In the view# stream: the pauses and questions that people were paged for. Written after SNS accepts the page. */
     'armed-paged': { readonly keys: readonly string[] };
+    /** In the view# stream, because `notify` may write no other: SNS did not accept such a page. */
+    'armed-page-failed': { readonly error: string };
   }
 }
 

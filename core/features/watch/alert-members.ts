@@ -31,6 +31,8 @@ export interface AlertMember {
   readonly worstChange?: AvailabilityChange | undefined;
   /** Why Muster does not move an armed application by itself. */
   readonly armedLine?: string | undefined;
+  /** Why SNS did not accept the outage's page. */
+  readonly pageFailure?: string | undefined;
   readonly progress?: MoveProgress | undefined;
   /** A later alert that has replaced this alert for the application. */
   readonly newerAlert?: AlertRef | undefined;

@@ -19,6 +19,7 @@ import {
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { toMessage } from '../../engine/format/message.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
+import { withPageFailure } from '../../slack/messages/page-failure.ts';
 import { getAlertAdvice, listAdviceLines } from './advice.ts';
 import { type AlertMember, type AlertRef, getFailingRegion } from './alert-members.ts';
 import { isAboutRights } from './move-facts.ts';
@@ -51,7 +52,13 @@ const ANY_NAME = 'NAME';
 type Row = readonly AlertMember[];
 
 /** Returns the alert: the details of one application, or a list of several with a row for each state. Pure. */
-export function renderAlert(config: Config, unsortedMembers: readonly AlertMember[]): Message {
+export const renderAlert = (config: Config, members: readonly AlertMember[]): Message =>
+  withPageFailure(
+    renderMembers(config, members),
+    members.find((member) => member.pageFailure !== undefined && isFailing(member))?.pageFailure,
+  );
+
+function renderMembers(config: Config, unsortedMembers: readonly AlertMember[]): Message {
   const members = unsortedMembers.toSorted((a, b) => a.name.localeCompare(b.name));
   const [first] = members;
   if (first === undefined) throw new Error('an alert has no application');

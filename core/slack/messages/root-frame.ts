@@ -2,6 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getRunModeRules } from '../../plan/live-drill.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
+import { listPageFailureLines } from './page-failure.ts';
 import { renderDecisionButtons, renderPauseButtons } from './root-buttons.ts';
 import { formatPlanIds } from './root-footer.ts';
 import { formatShortTitle, formatStateLabel } from './root-headline.ts';
@@ -31,6 +32,6 @@ export function createFirstScreenPredicate(
   const mentions = formatRootMentionPrefix(operation, config, phase);
   const rowCountBelow =
     countButtonRows([...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)]) +
-    countScreenRows([formatPlanIds(operation)], 'desktop');
+    countScreenRows([...listPageFailureLines(operation), formatPlanIds(operation)], 'desktop');
   return (lines) => fitsFirstScreen(title, [`${mentions}${lines.join('\n')}`], rowCountBelow);
 }

@@ -19,6 +19,7 @@ import { withPendingPlan } from '../../engine/rounds.ts';
 import { listStepLinkTexts } from './console-links.ts';
 import { renderEndButtons, renderEndNotification, renderUnfoldedSection, summarizeEnd } from './end-summary.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';
+import { listPageFailureLines } from './page-failure.ts';
 import { listApplicableSteps } from './progress.ts';
 import {
   formatNextDecisions,
@@ -52,13 +53,16 @@ export function renderRootMessage(
   const end = phase.phase === 'ended' ? summarizeEnd(operation, phase.ended, config, now) : undefined;
   const topLines = prependMentions(mentions, end?.result ?? formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
-  const spareRows = MAX_SCREEN_ROWS - countScreenRows([title, ...topLines], 'desktop') - countButtonRows(buttons);
+  const pageFailureLines = listPageFailureLines(operation);
+  const spareRows =
+    MAX_SCREEN_ROWS - countScreenRows([title, ...topLines, ...pageFailureLines], 'desktop') - countButtonRows(buttons);
   const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
     withClaims((end ? renderUnfoldedSection : section)(topLines.join('\n')), getRootMessageClaims(operation, phase)),
     ...(end?.advice ?? []).map(renderUnfoldedSection),
     ...buttons,
+    ...pageFailureLines.map((line) => section(line)),
     ...nextDecisionLines.map((line) => context(line)),
     ...(phase.phase === 'ended'
       ? mergeButtonRows([

@@ -71,6 +71,20 @@ async function loadArmedLine({ ledger }: AlertDependencies, member: RecordedMemb
     : undefined;
 }
 
+export const getPageFailureStream = (ledger: Ledger, name: string): ReturnType<Ledger['watch']> =>
+  ledger.watch(`${name}/page-failures`);
+
+async function loadPageFailure(
+  { config, ledger }: AlertDependencies,
+  member: RecordedMember,
+): Promise<string | undefined> {
+  if ('pageFailure' in member || config.paging === undefined || member.toldSeq === undefined) return member.pageFailure;
+  const [event] = toEvents(await ledger.readNewest(getPageFailureStream(ledger, member.name), 1));
+  return event?.type === 'page-failure-shown' && event.data.alertSeq === member.toldSeq
+    ? (event.data.error ?? undefined)
+    : undefined;
+}
+
 async function loadProgress(
   { config, ledger }: AlertDependencies,
   member: RecordedMember,
@@ -89,8 +103,12 @@ async function loadProgress(
 export async function loadAlert(deps: AlertDependencies, members: readonly RecordedMember[]): Promise<Message> {
   const complete = async (member: RecordedMember): Promise<RecordedMember> => {
     try {
-      const [armedLine, progress] = await Promise.all([loadArmedLine(deps, member), loadProgress(deps, member)]);
-      return { ...member, armedLine, progress };
+      const [armedLine, progress, pageFailure] = await Promise.all([
+        loadArmedLine(deps, member),
+        loadProgress(deps, member),
+        loadPageFailure(deps, member),
+      ]);
+      return { ...member, armedLine, progress, pageFailure };
     } catch (error) {
       logError(`the alert lacks the move of ${member.name}: ${String(error)}`);
       return member;

@@ -3,10 +3,12 @@ import { listApprovers } from '../../../core/base/people.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { escapeEntities, type Message, section } from '../../../core/engine/format/block-kit.ts';
 import { formatMention } from '../../../core/features/reminders/reminder-message.ts';
+import { withPageFailure } from '../../../core/slack/messages/page-failure.ts';
 import { formatOnCallMention } from '../../../core/slack/messages/state.ts';
-import { publishPagerMessage } from '../../aws/pager.ts';
+import { findPageFailure, publishPagerMessage } from '../../aws/pager.ts';
 import { logError } from '../../base/log.ts';
 import { connectSlack } from '../../slack/connect.ts';
+import type { MessageRef } from '../../slack/slack.ts';
 import { postToChannelOrApprovers } from './notify.ts';
 import type { WatchTarget } from './watch-target.ts';
 
@@ -14,6 +16,8 @@ export interface AlertProgress {
   readonly since: string;
   readonly isPosted: boolean;
   readonly isPaged: boolean;
+  /** The alert's message, if its page has failed. It is edited until SNS accepts the page. */
+  readonly messageRef?: MessageRef;
 }
 
 export interface AlertText {
@@ -35,24 +39,47 @@ export async function raiseAlert<Progress extends AlertProgress>(
   const mentions = listApprovers(config, name).map(({ id }) => formatMention(config, id));
   const text = `${formatOnCallMention(config)}${mentions.join(' ')} *${alert.headline}.* ${escapeEntities(alert.body)}`;
   const [post, page] = await Promise.allSettled([
-    progress.isPosted || tryPost(target, text, `${ledger.watch(`${name}/${alert.name}`)}/${progress.since}`),
+    progress.isPosted
+      ? progress.messageRef
+      : postText(target, text, `${ledger.watch(`${name}/${alert.name}`)}/${progress.since}`),
     progress.isPaged || sendPage(target, alert, progress.since),
   ]);
+  const messageRef = post.status === 'fulfilled' ? post.value : undefined;
+  const pageFailure = page.status === 'rejected' ? findPageFailure(page.reason) : undefined;
   await record({
     ...progress,
-    isPosted: post.status === 'fulfilled' && post.value,
+    isPosted: progress.isPosted || messageRef !== undefined,
     isPaged: page.status === 'fulfilled',
+    ...(messageRef && pageFailure !== undefined && { messageRef }),
   });
+  if (messageRef && (pageFailure !== undefined || progress.isPosted))
+    await editPageFailure(target, messageRef, renderText(text), pageFailure);
   for (const result of [post, page]) if (result.status === 'rejected') throw result.reason;
 }
 
-export async function tryPost(target: WatchTarget, text: string, dedupeKey: string): Promise<boolean> {
+/** Edits a posted alert so that it names the failure of its page, or none if `pageFailure` is undefined. */
+export async function editPageFailure(
+  { config, environment }: Pick<WatchTarget, 'config' | 'environment'>,
+  messageRef: MessageRef,
+  alert: Message,
+  pageFailure: string | undefined,
+): Promise<void> {
+  const slack = await connectSlack(environment, config.slack.command, { retries: 0 });
+  const result = await slack.updateMessage(messageRef, withPageFailure(alert, pageFailure));
+  if (!result.ok) logError('Slack did not update the alert', { failure: result.failure });
+}
+
+const renderText = (text: string): Message => ({ text: text.replaceAll('*', ''), blocks: [section(text)] });
+
+export const tryPost = async (target: WatchTarget, text: string, dedupeKey: string): Promise<boolean> =>
+  (await postText(target, text, dedupeKey)) !== undefined;
+
+async function postText(target: WatchTarget, text: string, dedupeKey: string): Promise<MessageRef | undefined> {
   const { config, environment, name } = target;
   const slack = await connectSlack(environment, config.slack.command, { retries: 0 });
-  const message: Message = { text: text.replaceAll('*', ''), blocks: [section(text)] };
-  const result = await postToChannelOrApprovers(target, slack, message, dedupeKey);
+  const result = await postToChannelOrApprovers(target, slack, renderText(text), dedupeKey);
   if (!result.ok) logError('Slack did not take the alert', { application: name, failure: result.failure });
-  return result.ok;
+  return result.ok ? result.value : undefined;
 }
 
 async function sendPage({ config, name }: WatchTarget, alert: AlertText, since: string): Promise<void> {

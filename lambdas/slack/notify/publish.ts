@@ -21,7 +21,7 @@ import { sendWithSimplerFallback } from './send-simplified.ts';
 import type { OperationUpdate } from './stream-updates.ts';
 import { listOpenQuestions, updateQuestions } from './update-question.ts';
 import { findThreadCursor, updateThread } from './update-thread.ts';
-import { findRootMessage, isReportAttached, isThreadUpdatedSincePost } from './view.ts';
+import { findRootMessage, isReportAttached, isThreadUpdatedSincePost, withArmedPageOutcome } from './view.ts';
 
 /** The minimum time between edits of a message. All operations share chat.update's limit of about 50 calls a minute. */
 const UPDATE_INTERVAL_MS = 2_500;
@@ -120,7 +120,7 @@ async function loadSnapshot(
   if (group !== undefined && findRootMessage(viewRecords) === undefined && !needsOwnMessage(operation))
     return undefined;
   return {
-    operation,
+    operation: withArmedPageOutcome(operation, viewRecords),
     operationRecords,
     voteRecords,
     rootMessage: findRootMessage(viewRecords),

@@ -1,4 +1,6 @@
-import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
+import type { EventData, LedgerEvent, LedgerRecord } from '../../../core/engine/ledger.ts';
+import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
+import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 
 /** Returns an operation's newest main Slack message from its `view` ledger stream, or undefined if it has none. */
 export function findRootMessage(
@@ -16,3 +18,15 @@ export const isThreadUpdatedSincePost = (viewRecords: readonly LedgerRecord[]): 
   viewRecords.findLast(
     ({ event }) => event.type === 'message-posted' || (event.type === 'thread-told' && !event.data.isOfGroup),
   )?.event.type === 'thread-told';
+
+export const findLastArmedPage = (viewRecords: readonly LedgerRecord[]): LedgerEvent | undefined =>
+  viewRecords.findLast(({ event }) => event.type === 'armed-paged' || event.type === 'armed-page-failed')?.event;
+
+/** Returns the operation with the outcome of the page that `notify` sent about it, if that page is the newest. */
+export function withArmedPageOutcome(operation: Operation, viewRecords: readonly LedgerRecord[]): Operation {
+  const event = findLastArmedPage(viewRecords);
+  if (event === undefined || event.at < (operation.pageFailure?.at ?? '')) return operation;
+  if (event.type !== 'armed-page-failed') return { ...operation, pageFailure: undefined };
+  const isWaiting = listPausedSteps(operation).length > 0 || getCurrentRound(operation)?.decision === undefined;
+  return isWaiting ? { ...operation, pageFailure: { ...event.data, at: event.at } } : operation;
+}

@@ -24,6 +24,9 @@ const AFTER_END = [
   'operation-undone',
   'side-scaled-in',
   'rescue-observed',
+  // The page about a loss that outgrew its approval may be due only after the move.
+  'page-failed',
+  'page-recovered',
   // A deployment abandons that work, or takes it up again.
   'mode-deployed',
 ];

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
+import { listPageFailureLines } from '../../../core/slack/messages/page-failure.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { pageWaitingMove } from '../../../lambdas/reconciler/page-waiting-move.ts';
 import { HOME, ID, later, timed } from '../../core/fixture.ts';
@@ -94,4 +95,15 @@ test('Retry does not delay the next page', async () => {
   await page([3, 16]);
   ledger.put(ledger.op(ID), { type: 'step-resumed', by, data: { step, choice: 'retry', by: 'ana' } });
   expect(await page([16, 18, 19])).toEqual(['18 ALARM']);
+});
+
+test.each(['sent', 'needless'])('a failed page is recorded once, and shown until it is %s', async (ending) => {
+  const { ledger, page } = await createMove('none', PAUSED);
+  const listLines = async () => (await loadRecentOperations(ledger, 'shop')).operations.flatMap(listPageFailureLines);
+  for (const minute of [3, 4]) await expect(page([minute], fails())).rejects.toThrow();
+  expect((await ledger.read(ledger.op(ID))).filter(({ event }) => event.type === 'page-failed')).toHaveLength(1);
+  expect(await listLines()).toEqual([expect.stringContaining('No one was paged')]);
+  if (ending === 'sent') await page([5]);
+  else ledger.put(ledger.op(ID), DONE);
+  expect(await listLines()).toEqual([]);
 });

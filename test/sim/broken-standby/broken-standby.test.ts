@@ -40,12 +40,14 @@ import { DELETIONS } from './deletions.ts';
 import { changeRules, DIFFERENCES, HOME_DATABASE } from './differences.ts';
 import { BROKEN_DRIVERS } from './drivers.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
+import { DEAF_TOPICS, SOUND_TOPICS, seedTopic } from './paging.ts';
 
 /** The ways in which a standby can be broken without anyone noticing. */
 const BREAKS = [
   ...MISSING_PARTS,
   ...CHANGED_PARTS,
   ...DIFFERENCES,
+  ...DEAF_TOPICS,
   ...DEAD_ENDS,
   ...BROKEN_ROTATIONS,
   ...ARMED_IN_VAIN,
@@ -110,6 +112,7 @@ test.each<[string, Setup['config']]>([
 });
 
 test.each<[ReadinessCheckId, string, Break[2]]>([
+  ...SOUND_TOPICS,
   ...SOUND_SETUPS,
   [
     'execution-roles',
@@ -220,6 +223,12 @@ test.each([
     expect(hold).toBe(expectedHold);
   },
 );
+
+test('a paging topic that reaches no one holds no armed promote', async () => {
+  const { lines, hold } = await checkAccount({ ...arm(), plant: seedTopic({ keyId: 'alias/aws/sns' }) }, report);
+  expect(lines.join()).toContain('no confirmed subscriber');
+  expect(hold).toBeUndefined();
+});
 
 const withSharedKey = (...allows: KeyOwner['allows']): Setup => ({
   ...arm(),

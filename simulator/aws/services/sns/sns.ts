@@ -39,12 +39,20 @@ interface Topic {
   readonly region: string;
   readonly name: string;
   readonly subscriptions: Subscription[];
+  readonly keyId?: string | undefined;
+}
+
+interface TopicSeed {
+  /** The URL of a paging service that has confirmed its subscription. Nothing is delivered to it. */
+  readonly pagerUrl?: string;
+  /** Shown as `KmsMasterKeyId`. Publishing does not use the key. */
+  readonly keyId?: string;
 }
 
 interface Sns {
   readonly service: Service;
   /** The topic's ARN. */
-  seedTopic(region: string, name: string): string;
+  seedTopic(region: string, name: string, seed?: TopicSeed): string;
   /** Oldest first. */
   published(): readonly PublishedMessage[];
 }
@@ -64,9 +72,11 @@ export function createSns(links: SnsLinks): Sns {
   };
   return {
     service: { id: 'sns', schemas, operations },
-    seedTopic: (region, name) => {
+    seedTopic: (region, name, { pagerUrl, keyId } = {}) => {
       const arn = `arn:aws:sns:${region}:${links.accountId}:${name}`;
-      topics.set(arn, { arn, region, name, subscriptions: [] });
+      const subscriptions =
+        pagerUrl === undefined ? [] : [{ arn: `${arn}:pager`, protocol: 'https', endpoint: pagerUrl, confirmed: true }];
+      topics.set(arn, { arn, region, name, subscriptions, keyId });
       return arn;
     },
     published: () => messages,
@@ -122,6 +132,7 @@ function topicOperations(topics: Map<string, Topic>, accountId: string) {
           SubscriptionsConfirmed: String(confirmed),
           SubscriptionsPending: String(topic.subscriptions.length - confirmed),
           SubscriptionsDeleted: '0',
+          ...(topic.keyId !== undefined && { KmsMasterKeyId: topic.keyId }),
         },
       };
     },

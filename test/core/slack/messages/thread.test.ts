@@ -95,12 +95,12 @@ describe('an operation’s Slack thread', () => {
     [
       'that paging failed',
       of('approval-page-failed', { round: 1, stage: 2, error: 'NotFound' }),
-      /Muster could not send page 2: NotFound\. \*Call the approvers by phone\.\*$/,
+      /Page 2 failed\. \*No one was paged: NotFound\. Phone the approvers\.\*$/,
     ],
     [
       'the later round in which paging failed',
       of('approval-page-failed', { round: 2, stage: 1, error: 'NotFound' }),
-      /could not send page 1 of round 2: NotFound/,
+      /Page 1 of round 2 failed.*NotFound/,
     ],
     ['that it was started again', of('operation-revived', { why: 'no execution' }), /started it again: no execution$/],
     [

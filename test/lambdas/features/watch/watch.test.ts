@@ -40,7 +40,8 @@ test('a page that SNS refuses is sent by a later run, once', async () => {
   await watched({ Publish: new Error('refused') });
   expect(String((await watched({ Publish: new Error('refused') })).run.failure)).toContain('refused');
   expect((await watched()).pages).toHaveLength(1);
-  expect([(await watched()).pages, slack.posted.length]).toEqual([[], 1]);
+  // One post, and the two edits that add and drop the line about the failed page.
+  expect([(await watched()).pages, slack.posted.length]).toEqual([[], 3]);
 });
 
 test('a page that SNS refused is not sent after the outage', async () => {

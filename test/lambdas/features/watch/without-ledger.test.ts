@@ -38,7 +38,8 @@ test('an outage pages as soon as SNS accepts it, and then every 15 minutes', asy
   net.ask = () => ({ status: 503 });
   await watched({ Publish: new Error('refused') });
   expect((await watched()).pages).toMatchObject([{ Message: expect.stringContaining('docs/on-call/no-muster.md') }]);
-  expect([(await watched()).pages, slack.posted.length]).toEqual([[], 1]);
+  // One post, and the two edits that add and drop the line about the failed page.
+  expect([(await watched()).pages, slack.posted.length]).toEqual([[], 3]);
   passMinutes(15);
   expect((await watched()).pages).toHaveLength(1);
 });
