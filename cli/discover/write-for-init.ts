@@ -26,11 +26,16 @@ export function renderPaging({ account, standby }: Inventory, callerArn = 'arn:a
 
 /** Renders `drill`. Proposes a test record only if its name is known to be unused, as a drill writes and deletes it. */
 export function renderDrill(
-  { traffic: { record, zoneId, accelerator } }: ApplicationDraft,
+  { traffic: { record, zoneId, accelerator }, services, eks }: ApplicationDraft,
   { zones }: Inventory,
   healthUrl: string | undefined,
 ): string[] {
-  if (record.kind !== 'known' || healthUrl === undefined) return [];
+  const scaleLines =
+    services.items.length > 0 || eks !== undefined
+      ? ['      scaleOut_percent: 25 # a drill starts new tasks in the standby, and removes them again']
+      : [];
+  if (record.kind !== 'known' || healthUrl === undefined)
+    return scaleLines.length === 0 ? [] : ['    drill:', ...scaleLines];
   const name = `${TEST_RECORD_PREFIX}${record.value.replace(/^\*\./, '')}`;
   const usedTestNames = zones.items.find(({ id }) => zoneId.kind === 'known' && id === zoneId.value)?.testRecordNames;
   const recordLine =
@@ -40,6 +45,7 @@ export function renderDrill(
   return [
     '    drill:',
     ...(accelerator === undefined ? [recordLine] : []),
+    ...scaleLines,
     '      smokeTests:',
     `        - { kind: http, name: health, url: ${toYamlScalar(healthUrl)} } # CHECK: a drill sends it to the standby`,
   ];

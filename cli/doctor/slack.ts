@@ -1,12 +1,13 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { isPlaceholderSlackId } from '../../core/base/placeholders.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
-import { findIneligibilityReason, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
+import { getOrganisationId } from '../../core/base/slack-account.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
 import { findAccessProblem } from '../access/problems.ts';
 import { SLACK_BOT_SCOPES, SLACK_EVENT_SCOPES } from '../manifest.ts';
 import { findPlaceholderSlackIds, formatSlackIdKey } from '../placeholders.ts';
-import { bad, type DoctorFinding, type DoctorProblem, ok, unknown, warn } from './finding.ts';
+import { checkApprovers } from './approvers.ts';
+import { bad, type DoctorFinding, ok, unknown, warn } from './finding.ts';
 import { checkOnCall } from './on-call.ts';
 import { type SlackApiResponse, type SlackCall, SlackUnavailableError } from './slack-api.ts';
 
@@ -52,8 +53,7 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
     ...(isPlaceholderSlackId(config.slack.app_id) ? [] : [checkAppId(config, tokenAppId, error)]),
     ...checkSlackIdPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': tokenAppId }),
     ...(await checkChannels(config, call)),
-    ...(await checkApproverAccounts(configWithTeam, call, getOrganisationId(authTest.body))),
-    ...(await checkApproverGroup(configWithTeam, call)),
+    ...(await checkApprovers(configWithTeam, call, getOrganisationId(authTest.body))),
     ...(await checkOnCall(configWithTeam, call)),
   ];
 }
@@ -179,69 +179,4 @@ async function checkChannel(
       todo: `type in #${channel.name ?? id}: ${INVITE_COMMAND}`,
     }),
   ];
-}
-
-/** Checks that all approvers can vote. Needs no throttling: `users.info` allows at least 100 calls a minute (tier 4). */
-async function checkApproverAccounts(
-  config: Config,
-  call: SlackCall,
-  organisationId: string | undefined,
-): Promise<readonly DoctorFinding[]> {
-  const findings: DoctorFinding[] = [];
-  const approvers = Object.entries(config.people).filter(([, person]) => person.approver);
-  for (const [id, person] of approvers) {
-    for (const account of person.slack.filter((each) => !isPlaceholderSlackId(each))) {
-      const problem = findAccountProblem(config, account, await call('users.info', { user: account }), organisationId);
-      if (problem !== undefined)
-        findings.push(
-          bad(AREA, {
-            ...problem,
-            what: `${person.name}'s account ${account} ${problem.what}`,
-            todo: `fix people.${id}.slack in muster.yaml, then deploy`,
-          }),
-        );
-    }
-  }
-  const hasPlaceholder = approvers.some(([, person]) => person.slack.some(isPlaceholderSlackId));
-  return findings.length > 0 || hasPlaceholder
-    ? findings
-    : [ok(AREA, `all accounts of the ${approvers.length} approvers can vote`)];
-}
-
-/** Muster refuses the vote of an approver whom it does not find in `slack.approverGroup`. */
-async function checkApproverGroup({ slack, people }: Config, call: SlackCall): Promise<readonly DoctorFinding[]> {
-  const { approverGroup: usergroup, team_id } = slack;
-  if (usergroup === undefined) return [];
-  const answer = await call('usergroups.users.list', { usergroup, team_id });
-  const todo = 'fix the group in Slack, or slack.approverGroup in muster.yaml';
-  if (!answer.ok) {
-    const what = `the group ${usergroup} cannot be read: ${answer.error}`;
-    return [bad(AREA, { what, means: 'no one can approve in Slack', todo })];
-  }
-  const members: readonly unknown[] = Array.isArray(answer.body['users']) ? answer.body['users'] : [];
-  const nonMembers = Object.values(people).filter(
-    (person) => person.approver && !person.slack.some((id) => members.includes(id)),
-  );
-  if (nonMembers.length === 0) return [ok(AREA, `all approvers are in the group ${usergroup}`)];
-  const what = `not in the group ${usergroup}: ${nonMembers.map(({ name }) => name).join(', ')}`;
-  return [warn(AREA, { what, means: 'these approvers cannot approve in Slack now', todo })];
-}
-
-/** Returns why a Slack account could not vote, by the same rules that apply to a real vote. */
-function findAccountProblem(
-  config: Config,
-  accountId: string,
-  answer: SlackApiResponse,
-  organisationId: string | undefined,
-): Omit<DoctorProblem, 'todo'> | undefined {
-  const consequence = 'its vote is refused: the quorum may not be reached';
-  if (!answer.ok) return { what: `is not known to Slack (${answer.error})`, means: consequence };
-  const account = parseSlackAccount(
-    accountId,
-    answer.body['user'] as Readonly<Record<string, unknown>>,
-    organisationId,
-  );
-  const ineligibility = findIneligibilityReason(account, config.slack.team_id);
-  if (ineligibility !== undefined) return { what: `is ${ineligibility}`, means: consequence };
-  return account.userId === accountId ? undefined : { what: `is now ${account.userId} in Slack`, means: consequence };
 }

@@ -1,5 +1,6 @@
 import { type DrillStepCheck, formatDrillStepChecks } from '../base/check-results.ts';
 import { findVerdict } from '../base/verdicts.ts';
+import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../engine/drill-growth.ts';
 import type { StepState } from '../engine/folds/steps.ts';
 import type { Operation } from '../engine/operation.ts';
 import { getStepData } from '../engine/step-data.ts';
@@ -69,9 +70,10 @@ export function getDrillOutcome(operation: Operation): {
 } {
   const checks = listDrillChecks(operation);
   const verdict = evaluateDrill(checks);
+  const caveat = verdict === 'passed' && hasDrillStartedNothing(operation) ? ` ${NOTHING_STARTED_TEXT}` : '';
   return {
     outcome: verdict === 'passed' ? 'succeeded' : 'failed',
-    why: `The drill ${VERDICT_TEXTS[verdict]}. ${formatDrillStepChecks(checks, 'brief')}`,
+    why: `The drill ${VERDICT_TEXTS[verdict]}.${caveat} ${formatDrillStepChecks(checks, 'brief')}`,
   };
 }
 

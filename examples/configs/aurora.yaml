@@ -36,4 +36,5 @@ applications:
       writeUrl: https://store.example.com/health/write # a harmless POST, by which Muster measures the downtime
     drill:
       record: drill.store.example.com # an unused name in the zone
+      scaleOut_percent: 25 # a drill starts new tasks in the standby
       smokeTests: [{ kind: http, name: front-page, url: "https://store.example.com/" }]

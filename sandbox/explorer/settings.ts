@@ -26,6 +26,7 @@ import { shareClusters } from '../world/shared-cluster.ts';
 import type { World } from '../world/world.ts';
 import { CLOSED_SETTINGS } from './closed-settings.ts';
 import { DEPLOYMENT_SETTINGS } from './deployment-settings.ts';
+import { DRILL_SETTINGS, withoutScaleOut } from './drill-settings.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { MODE_SETTINGS } from './mode-settings.ts';
 import { createNeighbour } from './neighbour.ts';
@@ -168,12 +169,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
         ...(shop.listener && { listener: { ...shop.listener, page: value === 'page' } }),
       })),
   }),
-  /** Sets `drill.host`, with which Muster reaches the standby's application while its listener blocks users. */
-  drillHost: define({
-    values: oneIn(2),
-    fits: (_, { listener }) => listener !== undefined,
-    configure: inShop(({ drill }) => (drill ? { drill: { ...drill, host: 'ready.shop.example.com' } } : {})),
-  }),
+  ...DRILL_SETTINGS,
   /** Whether the health endpoint needs the writer (`verify.needsWriter`). With `unsaid` it does, but the key is omitted. */
   needsWriter: define({
     values: [...NO_PARTS.slice(0, 9), 'no', 'no', 'no', 'no', 'no', 'yes', 'unsaid'],
@@ -396,6 +392,7 @@ export function buildConfig(example: Config, setup: Setup): Config {
   const { blog: _, ...applications } = example.applications;
   const plain = changeShop({ ...example, applications }, ({ database, ...shop }) => ({
     ...shop,
+    ...(shop.drill && { drill: withoutScaleOut(shop.drill) }),
     bake_minutes: 10,
     prewarmKept_minutes: 10,
     database: database.kind === 'none' ? database : { ...database, syncedFor_minutes: 2 },

@@ -123,7 +123,11 @@ describe('init without Slack ids', () => {
       people: { ana: { aws: ['arn:aws:iam::111122223333:user/ana'] } },
       applications: {
         shop: {
-          drill: { record: 'muster-test.shop.example.com', smokeTests: [{ url: 'https://shop.example.com/healthz' }] },
+          drill: {
+            record: 'muster-test.shop.example.com',
+            scaleOut_percent: 25,
+            smokeTests: [{ url: 'https://shop.example.com/healthz' }],
+          },
         },
       },
     });
@@ -145,7 +149,7 @@ describe('init without Slack ids', () => {
     }
     await buildPackage();
     const drill = await cli.muster(['rehearse', 'drill', '--config', 'open.yaml']);
-    expect(drill).toMatchObject({ status: 0, out: expect.stringContaining('All 11 checks passed') });
+    expect(drill).toMatchObject({ status: 0, out: expect.stringContaining('All 13 checks passed') });
   });
 
   test('init does not record a role session as an approver’s identity if anyone can choose its name', async () => {

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
+import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../../engine/drill-growth.ts';
 import {
   type Block,
   context,
@@ -82,9 +83,12 @@ const CHECK_SIGNS = { pass: '✓', warn: '⚠', fail: '✗', 'not-measured': '?'
 const renderChecks = (operation: Operation): readonly Block[] =>
   packSections(
     '*All checks*',
-    listDrillChecks(operation).map(
-      ({ result, name, says }) => `${CHECK_SIGNS[result]} *${quoteText(name)}:* ${quoteText(says, 400)}`,
-    ),
+    [
+      ...listDrillChecks(operation).map(
+        ({ result, name, says }) => `${CHECK_SIGNS[result]} *${quoteText(name)}:* ${quoteText(says, 400)}`,
+      ),
+      ...(hasDrillStartedNothing(operation) ? [NOTHING_STARTED_TEXT] : []),
+    ],
     10,
   );
 

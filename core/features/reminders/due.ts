@@ -22,6 +22,8 @@ export interface RehearsalInterval {
 export interface PassedDrill {
   readonly id: string;
   readonly day: Day;
+  /** Set for a drill that passed without starting a new task. */
+  readonly hasStartedNothing?: true;
 }
 
 const DAYS_PER_WEEK = 7;

@@ -2,6 +2,7 @@ import { addDays, type Day, formatDay, toLocalTime } from '../../base/calendar.t
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { getMoveRules } from '../../data/kinds.ts';
+import { hasDrillStartedNothing } from '../../engine/drill-growth.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/intent.ts';
@@ -46,7 +47,11 @@ export function findLastPassedDrill(recentOperations: readonly Operation[], conf
   const passedDrill = recentOperations.find((operation) => isPassedDrill(operation, config));
   return passedDrill?.ended === undefined
     ? undefined
-    : { id: passedDrill.id, day: toLocalDay(passedDrill.ended.at, config.drills.timeZone) };
+    : {
+        id: passedDrill.id,
+        day: toLocalDay(passedDrill.ended.at, config.drills.timeZone),
+        ...(hasDrillStartedNothing(passedDrill) && { hasStartedNothing: true }),
+      };
 }
 
 const toLocalDay = (at: string, timeZone: string): Day => toLocalTime(Date.parse(at), timeZone).day;

@@ -1,6 +1,7 @@
 import { countDaysBetween, type Day, formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
+import { NOTHING_STARTED_CLAUSE } from '../../engine/drill-growth.ts';
 import {
   actions,
   type Block,
@@ -86,7 +87,7 @@ function formatLastRehearsal(
   const passedText =
     lastPassedDrill === undefined
       ? 'It has never passed a drill.'
-      : `The last drill passed ${age_days === 1 ? 'yesterday' : `${formatCount(age_days, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}.`;
+      : `The last drill passed ${age_days === 1 ? 'yesterday' : `${formatCount(age_days, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}${lastPassedDrill.hasStartedNothing ? NOTHING_STARTED_CLAUSE : ''}.`;
   const findingsText =
     openFindingCount === 0 ? '' : ` ${openFindingCount} finding${openFindingCount === 1 ? ' is' : 's are'} open.`;
   return `${passedText}${lastRecoveryText === undefined ? '' : ` ${lastRecoveryText}`}${findingsText}`;

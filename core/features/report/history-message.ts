@@ -1,4 +1,5 @@
 import { formatCount } from '../../base/units.ts';
+import { NOTHING_STARTED_CLAUSE } from '../../engine/drill-growth.ts';
 import { escapeInline, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, formatUtc } from '../../engine/format/text.ts';
 import type { HistoryData, PastOperation } from './history.ts';
@@ -53,10 +54,10 @@ function formatOperation(operation: PastOperation, shouldNameApp: boolean): stri
   return `• ${formatSlackDateTime(requestedAt)} *${title}${shouldNameApp ? ` of ${application}` : ''}* ${[...parts, ...refusalNotes].join('; ')}. \`${id}\``;
 }
 
-function formatOutcome({ outcome, took_s, why }: PastOperation): string {
+function formatOutcome({ outcome, took_s, why, hasStartedNothing }: PastOperation): string {
   if (outcome === null || took_s === null) return 'is under way';
   const reasonText = outcome === 'succeeded' || !why ? '' : ` (${quoteText(why, 90)})`;
-  return `${outcome} after ${formatDuration(took_s)}${reasonText}`;
+  return `${outcome} after ${formatDuration(took_s)}${reasonText}${hasStartedNothing ? NOTHING_STARTED_CLAUSE : ''}`;
 }
 
 const formatApproval = ({ approvedBy, approval_s }: PastOperation): readonly string[] =>

@@ -1,6 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
 import { formatNamesById } from '../../base/people.ts';
+import { hasDrillStartedNothing } from '../../engine/drill-growth.ts';
 import { getElapsed_s, getOperationKindTitle } from '../../engine/format/text.ts';
 import type { LedgerEvent, OperationOutcome } from '../../engine/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
@@ -30,6 +31,8 @@ export interface PastOperation {
   /** Null while the operation is running. */
   readonly outcome: OperationOutcome | null;
   readonly why: string | null;
+  /** Set for a drill that passed without starting a new task. */
+  readonly hasStartedNothing?: true;
   /** The time from the request to the end of the operation. */
   readonly took_s: number | null;
   /** How long users could not write. `loss_s` is the upper bound of the data loss. */
@@ -85,6 +88,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
     approval_s: firstApproval === undefined ? null : getElapsed_s(requestedAt, firstApproval.at),
     outcome: ended?.outcome ?? null,
     why: ended?.why ?? null,
+    ...(ended?.outcome === 'succeeded' && hasDrillStartedNothing(operation) && { hasStartedNothing: true }),
     took_s: ended === undefined ? null : getElapsed_s(requestedAt, ended.at),
     recovery_s: metrics?.recovery_s ?? null,
     loss_s: metrics?.loss_s ?? null,

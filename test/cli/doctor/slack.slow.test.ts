@@ -104,6 +104,15 @@ describe('Slack', () => {
     ]);
   });
 
+  test('doctor says once for all applications that too few approvers are left', async () => {
+    const users = slack.users.map((user) => ({ ...user, deleted: ['U0BO', 'U0CHEN'].includes(user.id) }));
+    cli.world.slack.workspace.spec = { ...slack, users };
+    const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
+    expect(found.filter(({ what }) => what.startsWith('too few'))).toMatchObject([
+      { status: 'bad', means: 'people cannot promote shop, blog' },
+    ]);
+  });
+
   test('doctor fails an approver group that does not exist in Slack', async () => {
     const config = { ...cli.config, slack: { ...cli.config.slack, approverGroup: 'S0GONE' } };
     expect(await checkSlack(config, createSlackCaller(slack.botToken))).toContainEqual(

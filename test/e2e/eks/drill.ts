@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { StepState } from '../../../core/engine/folds/steps.ts';
 import { getPreviousCapacity } from '../../../core/engine/undo.ts';
 import { decideScaleTest } from '../../../lambdas/steps/scale-test/step.ts';
 import { narrate, waitFor } from '../support.ts';
@@ -26,19 +27,20 @@ async function playDrill(stage: Stage, release: Release): Promise<void> {
   const { client } = stage;
   assert.ok(stage.app.drill);
   const app = { ...stage.app, drill: { ...stage.app.drill, scaleOut_percent: 100 } };
-  const decide = async () =>
-    decideScaleTest([{ known: true, value: await client.observe('all') }], { app, elapsed_s: 0, state: undefined });
+  const decide = async (state?: StepState) =>
+    decideScaleTest([{ known: true, value: await client.observe('all') }], { app, elapsed_s: 0, state });
   await applyRelease(stage, release, { force: true });
   await settleAt(stage, release.replicas);
   const before = await readSpecs(stage);
 
   const start = await decide();
   assert.ok(start.do === 'change' && start.changes[0]?.change);
-  const { action, change } = start.changes[0];
+  const { action, act, change } = start.changes[0];
   await client.set(action.capacity);
   await settleAt(stage, 4);
   await awaitIdleAutoscaler(stage, 4);
-  const end = await decide();
+  const at = new Date().toISOString();
+  const end = await decide({ startedAt: at, acts: [{ act, at }] } as unknown as StepState);
   assert.ok(end.do === 'done');
   assert.deepEqual(
     end.data?.checks.map(({ result }) => result),

@@ -12,7 +12,7 @@ import { evaluateSmokeTest } from '../../../lambdas/steps/smoke-tests/step.ts';
 import { decideTestRecord, isTestRecordPropagated } from '../../../lambdas/steps/test-record/step.ts';
 import { wellCopied } from '../../core/data/buckets.ts';
 import { STANDBY, service, shop, topology } from '../../core/fixture.ts';
-import { contextOf } from './fixture.ts';
+import { actsIn, contextOf, remembered } from './fixture.ts';
 
 const NAME = 'standby-test.example.com';
 const drill: DrillConfig = { record: NAME, smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
@@ -138,18 +138,29 @@ describe('a drill’s scale-up', () => {
     known(service({ desired: web, running: web, healthy: web, min: web, max: 24 })),
     known(service({ name: 'orders', desired: orders, running: orders, healthy: undefined, min: orders, max: 12 })),
   ];
-  const decide = (list: ReturnType<typeof seen>, elapsed_s: number) =>
-    checksIn(decideScaleTest(list, { app, elapsed_s, state: context(200).state }));
+  const begin = (list: ReturnType<typeof seen>) => decideScaleTest(list, { app, elapsed_s: 1, state: undefined });
+  const decide = (list: ReturnType<typeof seen>, elapsed_s: number) => {
+    const { state } = contextOf('scale-test', 200, { events: remembered('scale-test', begin(seen(1, 0)), 101) });
+    return checksIn(decideScaleTest(list, { app, elapsed_s, state }));
+  };
 
-  test('a drill starts at least one task and at most the active count', () => {
-    const web = { active: { min: 4, desired: 6, max: 24 } } as const;
-    expect(computeCapacityShare(web as never, 1).desired).toBe(1);
-    expect(computeCapacityShare(web as never, 50)).toEqual({ min: 3, desired: 3, max: 4 });
-    expect(computeCapacityShare(web as never, 100)).toEqual({ min: 6, desired: 6, max: 6 });
+  test.each([
+    [1, 0, { min: 1, desired: 1, max: 4 }],
+    [1, 1, { min: 2, desired: 2, max: 4 }],
+    [50, 1, { min: 3, desired: 3, max: 4 }],
+    [100, 1, { min: 6, desired: 6, max: 6 }],
+    [50, 6, { min: 7, desired: 7, max: 7 }],
+    [50, 24, { min: 24, desired: 24, max: 24 }],
+  ])('a share of %i percent beside %i running tasks is %j', (percent, count, capacity) => {
+    expect(computeCapacityShare({ active: { min: 4, desired: 6, max: 24 } }, percent, count)).toEqual(capacity);
   });
 
-  test('a drill’s scale-up fails when its tasks do not start in time', () => {
-    expect(decide(seen(1, 0), 1)).toBe('change');
+  test('a drill counts from the running tasks, and leaves a service at `active.max` alone', () => {
+    expect(actsIn(begin(seen(9, 12)))).toMatchObject([{ service: { name: 'web' }, capacity: { desired: 10 } }]);
+    expect(checksIn(begin(seen(24, 12)))).toEqual(['warn', 'warn']);
+  });
+
+  test('a drill raises each count once, and fails when its tasks do not start in time', () => {
     expect(decide(seen(3, 2), 40)).toEqual(['pass', 'pass']);
     const short = [known(service({ desired: 3, running: 1, healthy: 1, min: 3, max: 24 })), ...seen(3, 2).slice(1)];
     expect(decide(short, 40)).toBe('wait');

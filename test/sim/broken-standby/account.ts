@@ -4,11 +4,13 @@ import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import type { CheckContext } from '../../../core/checks/check.ts';
 import { createCachedReader } from '../../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../../lambdas/checks/sdk-reader.ts';
+import { observeVoters } from '../../../lambdas/features/readiness/voters.ts';
 import { asGroup, changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { ANA, clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
+import { createDirectory, type DirectoryChanges } from '../../lambdas/features/readiness/directory.ts';
 import { bareWorld, HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 
 type Change = (config: Config) => Config;
@@ -16,6 +18,7 @@ type Change = (config: Config) => Config;
 export interface Setup {
   readonly config?: Change;
   readonly changes?: SeedChanges;
+  readonly slack?: DirectoryChanges;
   readonly plant?: (account: Account) => unknown;
 }
 
@@ -138,6 +141,10 @@ export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: Che
     fleet: world.config.applications,
     readMusterAccount: read,
     paging: world.config.paging,
+    voting: {
+      config: world.config,
+      voters: observeVoters(world.config, async () => createDirectory((setup as Setup).slack), now),
+    },
     isIntendedInStandby: false,
     read,
     now,

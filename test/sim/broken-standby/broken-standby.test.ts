@@ -31,6 +31,7 @@ import {
   toCnames,
   withNames,
 } from './account.ts';
+import { DEPARTURES, SOUND_APPROVERS, TOLERATED_DEPARTURES } from './approvers.ts';
 import { ARMED_IN_VAIN, arm, changeHomeCheck, WITH_TABLE } from './armed.ts';
 import { BROKEN_ROTATIONS } from './both-regions.ts';
 import { CHANGED_PARTS } from './changed-parts.ts';
@@ -49,6 +50,7 @@ const BREAKS = [
   ...DIFFERENCES,
   ...DEAF_TOPICS,
   ...DEAD_ENDS,
+  ...DEPARTURES,
   ...BROKEN_ROTATIONS,
   ...ARMED_IN_VAIN,
   ...BROKEN_DRIVERS,
@@ -64,6 +66,10 @@ test.each(BREAKS)('the `%s` readiness check reports "%s"', async (id, finds, set
   expect(texts).toContainEqual({ verdict: finds.slice(0, 4), text: expect.stringContaining(finds.slice(6)) });
   expect(problems.filter(({ verdict }) => verdict === 'unknown')).toEqual([]);
   expect(JSON.stringify(problems)).not.toMatch(/secret-(of|password|us)|SearchString/);
+});
+
+test.each(TOLERATED_DEPARTURES)('the `%s` readiness check does not fail beside "%s"', async (id, _, setup) => {
+  expect((await listProblems(id, setup)).map(({ verdict }) => verdict)).not.toContain('fail');
 });
 
 test('every readiness check has a test case with a broken standby', () => {
@@ -113,6 +119,7 @@ test.each<[string, Setup['config']]>([
 
 test.each<[ReadinessCheckId, string, Break[2]]>([
   ...SOUND_TOPICS,
+  ...SOUND_APPROVERS,
   ...SOUND_SETUPS,
   [
     'execution-roles',

@@ -138,7 +138,7 @@ describe('the last drill that passed', () => {
   const [REHEARSAL, LIVE] = [{ kind: 'drill' }, { kind: 'promote', drill: {}, from: 'us-east-1', to: 'us-west-2' }];
 
   test('successful drills count as the last passed drill, and real promotes do not', () => {
-    expect(find(of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19' });
+    expect(find(of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19', hasStartedNothing: true });
     expect(find(of(LIVE))).toMatchObject({ id: 'it' });
     expect(find(of(REHEARSAL, { ended: { ...ended, outcome: 'failed' } }), of({ kind: 'promote' }))).toBeUndefined();
   });
@@ -146,7 +146,7 @@ describe('the last drill that passed', () => {
   test('a non-live drill run by a CI pipeline does not count as the last passed drill', () => {
     const later = { ended: { ...ended, at: '2027-02-01T09:00:00Z' }, id: 'weekly' };
     const weekly = ['github', 'removed'].map((id) => of(REHEARSAL, { ...later, request: by(id, GITHUB) }));
-    expect(find(...weekly, of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19' });
+    expect(find(...weekly, of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19', hasStartedNothing: true });
   });
 
   test('a person’s CLI drill and a pipeline’s live drill both count as passed drills', () => {
