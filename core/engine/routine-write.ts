@@ -1,10 +1,12 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
-import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../plan/placement.ts';
+import { needsWritesStopped } from '../data/kinds.ts';
+import { canWriteIfRoutedTo, getRegionPlacement, listPossibleUserRegions, type Placement } from '../plan/placement.ts';
 import { isMove } from '../plan/plan.ts';
-import { summarizeUsers } from '../plan/users.ts';
+import { summarizeUsers, type UnverifiedMove } from '../plan/users.ts';
 import { findIntendedRegion } from './intent.ts';
 import type { Operation } from './operation.ts';
+import { getApprovedApp } from './terms.ts';
 import { mayReachSecondWriter } from './test-write.ts';
 
 /** Returns whether the observation would say "served" without a write, although Muster could try one. Pure. */
@@ -33,12 +35,16 @@ export function decideRoutineWrite(
   const { plan, steps } = move;
   const { writer } = placement;
   const hasWriterArrived = writer === undefined || (writer.known && writer.value.region === plan.to);
-  // A failback may leave users in both regions.
-  const haveUsersArrived =
-    !listPossibleUserRegions(placement).includes(plan.from) || (steps.has('verify') && !plan.forced);
-  if (hasWriterArrived && haveUsersArrived && !mayReachSecondWriter(placement, plan.to)) return 'send';
+  const isRouteSafe = !listPossibleUserRegions(placement).includes(plan.from) || mayOldRegionWrite(move, placement);
+  if (hasWriterArrived && isRouteSafe && !mayReachSecondWriter(placement, plan.to)) return 'send';
   return steps.has('verify') ? 'skip' : 'keep-last';
 }
+
+/** After a switchover, the old region writes to the new writer. A failback may leave users in both regions. */
+const mayOldRegionWrite = ({ plan, steps }: Operation, { writer }: Placement): boolean =>
+  !plan.forced &&
+  (steps.has('verify') ||
+    (writer !== undefined && steps.get('promote-database')?.outcome === 'done' && !needsWritesStopped(plan)));
 
 /** A planned move keeps every write, and may prepare its target for hours before it stops any. */
 const isLeavingRegion = ({ ended, plan, steps }: Operation): boolean =>
@@ -53,13 +59,33 @@ const isLeavingRegion = ({ ended, plan, steps }: Operation): boolean =>
  */
 export function listRoutineWriteTargets(placement: Placement, app: ApplicationConfig): readonly (string | undefined)[] {
   const { regions } = summarizeUsers(placement);
+  return regions.length < 2
+    ? [undefined]
+    : [...new Set(regions.map((region) => findDirectTarget(placement, app, region)))];
+}
+
+/** Returns the standby's load balancer if it can take a write before its users arrive, because no database must move. Pure. */
+export function findEarlyWriteTarget(placement: Placement, app: ApplicationConfig): string | undefined {
+  if (app.verify.writeUrl === undefined || placement.writer !== undefined) return undefined;
+  const canWrite = canWriteIfRoutedTo(placement, app.standby);
+  return canWrite.known && canWrite.value ? findDirectTarget(placement, app, app.standby) : undefined;
+}
+
+function findDirectTarget(placement: Placement, app: ApplicationConfig, region: string): string | undefined {
   const { healthUrl, writeUrl = healthUrl } = app.verify;
   // The load balancers may not serve another host.
-  if (regions.length < 2 || new URL(writeUrl).host !== new URL(healthUrl).host) return [undefined];
-  const targets = regions.map((region) => {
-    const { frontDoor } = getRegionPlacement(placement, region);
-    const isOpen = frontDoor.known && frontDoor.value.closed === undefined;
-    return isOpen ? app.traffic[region === app.home ? 'home' : 'standby'].target : undefined;
-  });
-  return [...new Set(targets)];
+  if (new URL(writeUrl).host !== new URL(healthUrl).host) return undefined;
+  const { frontDoor } = getRegionPlacement(placement, region);
+  const isOpen = frontDoor.known && frontDoor.value.closed === undefined;
+  return isOpen ? app.traffic[region === app.home ? 'home' : 'standby'].target : undefined;
+}
+
+/**
+ * Returns the regions of a forced move that has not verified its new writer. Its old region gets no test write, because
+ * tasks there may still reach the old writer. Pure.
+ */
+export function findUnverifiedMove(operation: Operation): UnverifiedMove | undefined {
+  const { from, to, forced } = operation.plan;
+  const isUnverified = forced && isLeavingRegion(operation) && operation.steps.get('verify')?.outcome !== 'done';
+  return isUnverified && getApprovedApp(operation)?.verify.writeUrl !== undefined ? { from, to } : undefined;
 }

@@ -32,7 +32,10 @@ const findFailure = (write: Observed<TestWrite>): string | undefined =>
   write.known && !write.value.isAccepted ? write.value.detail : undefined;
 
 /** All tries share one time limit, so that slow failures do not outlast the watch's minute. */
-async function findWriteWarning(app: ApplicationConfig, target: string | undefined): Promise<string | undefined> {
+export async function findWriteWarning(
+  app: ApplicationConfig,
+  target: string | undefined,
+): Promise<string | undefined> {
   const waitBudget = startWaitBudget(CONCLUSIVE_WAIT_MS);
   const send = (): Promise<string | undefined> => tryWrite(app, CONCLUSIVE_WAIT_MS, target).then(findFailure);
   let failure = await send();

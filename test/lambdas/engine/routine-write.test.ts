@@ -1,8 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { withMoveWarning } from '../../../core/engine/watch-findings.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
+import { judgeUsers, NO_FINDINGS } from '../../../core/plan/watch-findings.ts';
 import { sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import { sleep } from '../../../lambdas/base/wait-budget.ts';
 import { addWriteWarning } from '../../../lambdas/engine/routine-write.ts';
@@ -21,8 +23,18 @@ const observe = (placement: Placement, operations: readonly Operation[] = [], ap
 
 const buildMove = (forced: boolean, ...steps: readonly string[]): Operation =>
   ({
-    plan: { kind: 'promote', from: HOME, to: STANDBY, forced },
-    steps: new Map(steps.map((step) => [step, { status: 'done' }])),
+    plan: {
+      kind: 'promote',
+      from: HOME,
+      to: STANDBY,
+      forced,
+      database: { kind: 'aurora-global', method: forced ? 'failover' : 'switchover' },
+    },
+    request: { terms: { app: shop() } },
+    rounds: [],
+    users: [],
+    notes: [],
+    steps: new Map(steps.map((step) => [step, { status: 'done', outcome: 'done' }])),
   }) as unknown as Operation;
 
 beforeEach(() => {
@@ -65,8 +77,18 @@ test.each<[string, Scene, readonly Operation[], string | undefined]>([
   ['a planned move drains home', {}, [buildMove(false, 'fence')], 'as before'],
   ['a move stops the writes', {}, [buildMove(false, 'stop-writes')], 'as before'],
   ['a forced move gives home up', {}, [buildMove(true, 'preflight')], 'as before'],
-  ['the standby writes to the old writer', { dns: [STANDBY], takesRemoteWrites: true }, [buildMove(true, 'preflight')], 'as before'],
-  ['old tasks may reach the old writer', { writer: STANDBY, takesRemoteWrites: true }, [buildMove(true, 'preflight', 'verify')], undefined],
+  [
+    'the standby writes to the old writer',
+    { dns: [STANDBY], takesRemoteWrites: true },
+    [buildMove(true, 'preflight')],
+    'as before',
+  ],
+  [
+    'old tasks may reach the old writer',
+    { writer: STANDBY, takesRemoteWrites: true },
+    [buildMove(true, 'preflight', 'verify')],
+    undefined,
+  ],
   ['users reach a second writer', { ...ARRIVED, hasNoFollower: true }, [], undefined],
 ])('no write is sent while %s', async (_, scene, operations, warning) => {
   const { canWrite, writeWarning } = summarizeUsers(await observe(placementOf(scene), operations));
@@ -78,6 +100,22 @@ test('a move sends writes again once its users and its writer have arrived', asy
   expect((await observe(placementOf(ARRIVED), [buildMove(true, 'preflight')])).writeWarning).toBe('HTTP 500');
 });
 
+const LEFT_BEHIND: Scene = { writer: STANDBY, takesRemoteWrites: true };
+
+test('after a switchover, users who are still in the old region get a write', async () => {
+  expect((await observe(placementOf(LEFT_BEHIND), [buildMove(false, 'promote-database')])).writeWarning).toBe(
+    'HTTP 500',
+  );
+});
+
+test.each<[Scene, string]>([
+  [LEFT_BEHIND, 'unknown'],
+  [ARRIVED, 'all'],
+])('after a failover, a view calls users served only where a write may go: %j', (scene, canWrite) => {
+  const findings = withMoveWarning(NO_FINDINGS, [buildMove(true, 'promote-database')]);
+  expect(judgeUsers(summarizeUsers(placementOf(scene)), findings).canWrite).toBe(canWrite);
+});
+
 test('each of two serving regions gets a write, but a closed load balancer only through the name', async () => {
   send.mockResolvedValue(toResponse(200));
   const both = placementOf({ dns: [HOME, STANDBY], takesRemoteWrites: true });
@@ -85,5 +123,10 @@ test('each of two serving regions gets a write, but a closed load balancer only 
   await observe(both);
   await observe(withRegion(both, STANDBY, { frontDoor }));
   const { home, standby } = shop().traffic;
-  expect(send.mock.calls.map(([, , address]) => address)).toEqual([home.target, standby.target, home.target, 'shop.example.com']);
+  expect(send.mock.calls.map(([, , address]) => address)).toEqual([
+    home.target,
+    standby.target,
+    home.target,
+    'shop.example.com',
+  ]);
 });

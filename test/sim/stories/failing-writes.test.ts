@@ -108,6 +108,21 @@ test('an open alert about an API follows the test writes, both ways', () =>
     expect(story.readSlack()).toContain('shop serves users again');
   }));
 
+test('an armed application is not called served in a standby that has its users and cannot write', () =>
+  play(['no-db', 'ecs', 'stop', 'armed'], async (story) => {
+    const repair = await failWrites(story, 'standby');
+    await story.wait(2);
+    story.setHomeServes(false);
+    for (let count = 0; count < 36; count += 1) {
+      await story.wait(1 / 12);
+      expect(story.readSlack()).not.toMatch(SERVED);
+    }
+    expect(story.listOperations()).toHaveLength(1);
+    expect(await story.look('status shop')).toContain(DOUBT);
+    repair();
+    await story.people.attend('approve', 10);
+  }));
+
 test.each<Word>(['aurora', 'no-db'])('hanging writes do not delay an armed promote: %s', async (database) => {
   const delays_ms: number[] = [];
   for (const more of [['no-write-url'], []] as const)
