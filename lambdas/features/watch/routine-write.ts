@@ -8,7 +8,7 @@ import { tryCall } from '../../base/errors.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { readCurrentPlacement } from '../../engine/placement-history.ts';
-import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-operations.ts';
+import { loadOperationsBackTo, loadRecentOperations, readNewestOperationId } from '../../engine/recent-operations.ts';
 import { addWriteWarning, findWriteWarning } from '../../engine/routine-write.ts';
 
 export interface WriteTarget {
@@ -81,7 +81,21 @@ async function tryLoadMoves(
 ): Promise<readonly Operation[] | undefined> {
   // On most days only a running move matters, and that is the newest operation.
   const needsLastMove = mayPromoteItself(app, placement) || mayHaveTwoWriters(placement);
-  const pendingHistory = needsLastMove ? loadOperationsBackTo(ledger, name) : loadRecentOperations(ledger, name, 1);
+  const pendingHistory = needsLastMove
+    ? loadOperationsBackTo(ledger, name).then(({ operations }) => operations)
+    : loadRunningOperations(ledger, name);
   const history = await tryCallWithin(LEDGER_WAIT_MS, 'the ledger', pendingHistory);
-  return history.ok ? history.value.operations : undefined;
+  return history.ok ? history.value : undefined;
+}
+
+/** Each application's newest operation, once it has ended. A quiet minute then does not read its records again. */
+const endedIdByApp = new Map<string, string>();
+
+async function loadRunningOperations(ledger: Ledger, name: string): Promise<readonly Operation[]> {
+  if (endedIdByApp.has(name) && endedIdByApp.get(name) === (await readNewestOperationId(ledger, name))) return [];
+  const { operations } = await loadRecentOperations(ledger, name, 1);
+  const [newest] = operations;
+  if (newest?.ended === undefined) return operations;
+  endedIdByApp.set(name, newest.id);
+  return [];
 }

@@ -1,9 +1,12 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
+import type { NewEvent } from '../../../../core/engine/ledger.ts';
 import { recordPlacement } from '../../../../lambdas/engine/placement-history.ts';
 import { addRoutineWrite, type WriteTarget } from '../../../../lambdas/features/watch/routine-write.ts';
 import { shop } from '../../../core/fixture.ts';
 import { placementOf, type Scene, STANDBY } from '../../../core/placements.ts';
+import { found } from '../../reconciler/found.ts';
+import { approvedBy, end } from '../../reconciler/operations.ts';
 import { net } from '../../web.ts';
 import { ledger, useWatchedShop } from './watched-shop.ts';
 
@@ -42,4 +45,20 @@ test('unreadable operations allow no write, and end no warning', async () => {
   await recordPlacement(ledger, 'shop', { ...placementOf(), writeWarning: 'HTTP 503' });
   vi.spyOn(ledger, 'readNewest').mockRejectedValueOnce(new Error('throttled'));
   expect([await sample({}), net.sent]).toEqual(['HTTP 503', []]);
+});
+
+test('an operation is read until it has ended, and the next one is read again', async () => {
+  const countReads = async (next: WriteTarget['ledger']): Promise<number> => {
+    target = { ...target, ledger: next };
+    const readAll = vi.spyOn(next, 'readAll').mockClear();
+    await sample({});
+    await sample({});
+    return readAll.mock.calls.length;
+  };
+  expect(await countReads((await found(approvedBy(60), 600)).ledger)).toBe(2);
+  const { ledger: ended } = await found([...approvedBy(60), end('aborted', 400)], 600);
+  expect(await countReads(ended)).toBe(1);
+  const started = { type: 'operation-started', by: 'muster', data: { operation: 'next' } } as NewEvent;
+  await ended.append(ended.app('shop'), () => started);
+  expect(await countReads(ended)).toBe(2);
 });
