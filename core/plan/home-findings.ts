@@ -2,6 +2,7 @@ import { formatRecordTarget } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
+import { listServicesOfKind } from '../compute/rules.ts';
 import type { FailbackDecision } from '../data/database-plan.ts';
 import { findDeadAddress } from '../traffic/dead-address.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
@@ -64,8 +65,10 @@ export function describeHomeFindings(
   const notChecked = new Set([
     ...(topology.homeFindings === undefined ? ['images'] : []),
     ...findings.filter(({ state }) => state === 'out-of-reach').map(({ what }) => what),
-    // ECS keeps the digest of its last deployment (Developer Guide, "Container image resolution").
-    ...(app.services.length > 0 ? ['whether a reused tag such as latest starts an older image'] : []),
+    // Only ECS shows the digest that it would start.
+    ...(app.services.length > listServicesOfKind(app, 'ecs').length
+      ? ['whether a reused tag such as latest starts an older image']
+      : []),
     'variables, secrets, keys, certificates, firewalls, quotas and all other settings',
   ]);
   return { warnings: [...new Set(warnings)], notice: `Not checked in ${app.home}: ${[...notChecked].join('; ')}.` };

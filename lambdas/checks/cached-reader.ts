@@ -26,6 +26,11 @@ const MAX_CONSECUTIVE_FAILURES = 2;
 
 /** AWS documents no rate limit for policy simulations, so they run sequentially. */
 const SIMULATION: ReadAction = 'iam:SimulatePrincipalPolicy';
+/**
+ * Actions whose failures are counted separately. Otherwise they would stop all other reads of their service, which
+ * could block an automatic promote.
+ */
+const OPTIONAL_ACTIONS: readonly ReadAction[] = [SIMULATION, 'ecs:DescribeServiceRevisions'];
 
 export interface CachedReader {
   readonly read: ReadAws;
@@ -82,9 +87,7 @@ export function createCachedReader({
   const sendUncached = async (request: ReadRequest<unknown>): Promise<unknown> => {
     const { action, region, endpoint, input } = request;
     const [service = ''] = action.split(':');
-    // Count failed policy simulations separately. Otherwise their throttling would stop all other IAM reads, which
-    // could block an automatic promote.
-    const key = `${action === SIMULATION ? action : service} ${endpoint ?? region}`;
+    const key = `${OPTIONAL_ACTIONS.includes(action) ? action : service} ${endpoint ?? region}`;
     if (action !== SIMULATION) await rateLimiter?.waitForTurn(action, region);
     if (Date.now() > deadline_ms) throw createOutOfTimeError();
     if ((failureStreaks.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)

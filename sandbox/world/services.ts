@@ -61,7 +61,8 @@ export function createRegionalServices(
   const logs = createCloudWatchLogs(base);
   const kms = createKms(base);
   const elb = createElb(base);
-  const ecs = createEcs({ ...base, targets: elb });
+  const ecr = createEcr();
+  const ecs = createEcs({ ...base, targets: elb, images: ecr });
   const ec2 = createEc2(base);
   return {
     cloudwatch,
@@ -87,7 +88,7 @@ export function createRegionalServices(
     acm: createAcm(),
     waf: createWaf(),
     cloudtrail: createCloudTrail(),
-    ecr: createEcr(),
+    ecr,
     ssm: createSsm(),
     quotas: createServiceQuotas(),
     iam: createIam(base.identities.rolePath),

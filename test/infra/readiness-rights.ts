@@ -100,6 +100,10 @@ export const READINESS_RIGHTS: Readonly<Record<string, Rights>> = {
   's3:GetBucketReplication': (input) => [
     ask('s3:GetReplicationConfiguration', `arn:aws:s3:::${text(input['Bucket'])}`),
   ],
+  'ecs:DescribeServiceRevisions': (input) =>
+    (input['serviceRevisionArns'] as string[])
+      .flatMap((revision) => [revision, revision.replace(/:service-revision(\/.*)\/\d+$/, ':service$1')])
+      .map((resource) => ask('ecs:DescribeServiceRevisions', resource)),
   'ecs:DescribeTaskDefinition': anywhere('ecs:DescribeTaskDefinition'),
   'secrets-manager:DescribeSecret': (input, { region }) => {
     const id = text(input['SecretId']);

@@ -28,6 +28,8 @@ export interface SecretsManager {
   createSecret(spec: SecretSpec): { readonly arn: string };
   /** Sets the status of a replica in DescribeSecret. `Failed` and `InProgress` also stop its replication. */
   setReplicaStatus(name: string, region: string, status: schemas.StatusType, message?: string): void;
+  /** Completes a rotation of a primary secret. */
+  rotate(region: string, name: string, value: string): void;
   /** The current value in a region. */
   valueIn(region: string, name: string): string | undefined;
 }
@@ -166,6 +168,14 @@ export function createSecretsManager(options: SecretsManagerOptions): SecretsMan
       );
       if (primary === undefined) throw new Error(`Secret ${name} has no replica in ${region}.`);
       primary.replicas.set(region, message === undefined ? { status } : { status, message });
+    },
+    rotate: (region, name, text) => {
+      const secret = find(name, region);
+      if (secret === undefined) throw new Error(`There is no secret ${name} in ${region}.`);
+      stage(secret, { id: random.uuid(), text, bytes: undefined, created_ms: clock.now_ms() }, ['AWSCURRENT']);
+      secret.changed_ms = clock.now_ms();
+      secret.rotated_ms = clock.now_ms();
+      changed(secret);
     },
     valueIn: (region, name) => {
       const secret = find(name, region);

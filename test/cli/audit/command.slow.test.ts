@@ -270,8 +270,8 @@ async function repairInRounds(
     broken.delete('iam:SimulatePrincipalPolicy');
     if (broken.size === 0) return;
     const report = formatAudit(result);
-    // A denied ListGrants changes no verdict, but the report must still name it.
-    if ([...broken].some((action) => action !== 'kms:ListGrants'))
+    // A denied read of grants or revisions changes no verdict, but the report must still name it.
+    if ([...broken].some((action) => action !== 'kms:ListGrants' && action !== 'ecs:DescribeServiceRevisions'))
       expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
     expect(report).not.toContain('defect');
     const named = [...broken].filter((action) => new RegExp(`${action}\\b`).test(report));
@@ -305,12 +305,15 @@ test('an application stays ready if the audit is denied a listing of resources t
   expect(result.notChecked.join()).toContain('no permission for eks:ListClusters');
 });
 
-test('an application stays ready if the audit may not use IAM’s simulation', async () => {
-  expect((await audit(inRegions())).applications[0]?.passed).toContain('execution-roles');
-  await breakAnswers(refuse(403, 'AccessDenied'), (action) => action === 'iam:SimulatePrincipalPolicy');
+test.each([
+  ['iam:SimulatePrincipalPolicy', 'execution-roles'],
+  ['ecs:DescribeServiceRevisions', 'images'],
+])('an application stays ready if the audit may not call %s', async (deniedAction, check) => {
+  expect((await audit(inRegions())).applications[0]?.passed).toContain(check);
+  await breakAnswers(refuse(403, 'AccessDenied'), (action) => action === deniedAction);
   const result = await audit(inRegions());
   expect([result.verdict, ...listFindings(result)]).toEqual(['ready']);
-  expect(result.applications[0]?.notChecked.join()).toContain('no permission for iam:SimulatePrincipalPolicy');
+  expect(result.applications[0]?.notChecked.join()).toContain(`no permission for ${deniedAction}`);
 });
 
 test('whichever action is denied, the audit reports unknown and names the call', async () => {

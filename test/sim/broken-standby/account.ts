@@ -19,6 +19,8 @@ export interface Setup {
   readonly config?: Change;
   readonly changes?: SeedChanges;
   readonly slack?: DirectoryChanges;
+  /** The name servers that resolvers give, by name, nearest first. By default, the checks cannot ask DNS. */
+  readonly dns?: (account: Account) => Readonly<Record<string, readonly string[]>>;
   readonly plant?: (account: Account) => unknown;
 }
 
@@ -115,8 +117,8 @@ export type Account = ReturnType<typeof openAccount>;
 
 /** Runs checks of the shop against a simulated account of their own, through the real SDK. */
 export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: CheckContext) => Promise<T>): Promise<T> {
-  const setup = typeof setupOrPlant === 'function' ? { plant: setupOrPlant } : (setupOrPlant ?? {});
-  const account = openAccount(setup as Setup);
+  const setup: Setup = typeof setupOrPlant === 'function' ? { plant: setupOrPlant } : (setupOrPlant ?? {});
+  const account = openAccount(setup);
   await setup.plant?.(account);
   const { world, shop, play } = account;
   const send = createSdkReader((region) =>
@@ -135,7 +137,9 @@ export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: Che
     suggestRetry: () => 'wait',
   });
   const now = new Date(world.clock.now_ms()).toISOString();
+  const delegations = Object.entries(setup.dns?.(account) ?? {}).map(([zone, servers]) => ({ zone, servers }));
   return run({
+    ...(setup.dns && { findDelegations: async (name) => delegations.filter(({ zone }) => name.endsWith(zone)) }),
     appName: 'shop',
     app: shop.config,
     fleet: world.config.applications,

@@ -31,6 +31,7 @@ import {
   toCnames,
   withNames,
 } from './account.ts';
+import { AGED_PARTS, SOUND_AGED_PARTS } from './aged.ts';
 import { DEPARTURES, SOUND_APPROVERS, TOLERATED_DEPARTURES } from './approvers.ts';
 import { ARMED_IN_VAIN, arm, changeHomeCheck, WITH_TABLE } from './armed.ts';
 import { BROKEN_ROTATIONS } from './both-regions.ts';
@@ -47,6 +48,7 @@ import { DEAF_TOPICS, SOUND_TOPICS, seedTopic } from './paging.ts';
 const BREAKS = [
   ...MISSING_PARTS,
   ...CHANGED_PARTS,
+  ...AGED_PARTS,
   ...DIFFERENCES,
   ...DEAF_TOPICS,
   ...DEAD_ENDS,
@@ -121,6 +123,7 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
   ...SOUND_TOPICS,
   ...SOUND_APPROVERS,
   ...SOUND_SETUPS,
+  ...SOUND_AGED_PARTS,
   [
     'execution-roles',
     'a right that depends on the standby’s VPC',

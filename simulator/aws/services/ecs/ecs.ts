@@ -4,6 +4,7 @@ import type { Service } from '../../service.ts';
 import { remembered } from '../regional/remembered.ts';
 import type { EcsServiceState, TaskDefinitionState, TaskState } from './model.ts';
 import { ecsOperations } from './operations.ts';
+import { pinDigests } from './revisions.ts';
 import { living, newDeployment, newTask, reconcile, register } from './scheduler.ts';
 import { type EcsOptions, EcsState } from './state.ts';
 import { setDesired, setInstances } from './update.ts';
@@ -201,6 +202,7 @@ function seedService(state: EcsState, seed: SeedEcsService): void {
     events: [],
   };
   state.services.set(service.arn, service);
+  pinDigests(state, service);
   if (service.status !== 'ACTIVE') return;
   for (let index = 0; index < desiredCount; index += 1) {
     const task = newTask(state, service, deployment);

@@ -34,6 +34,8 @@ export interface DeploymentState {
   status: 'PRIMARY' | 'ACTIVE';
   rolloutState: 'IN_PROGRESS' | 'COMPLETED' | 'FAILED';
   failedTasks: number;
+  /** Image URI -> the digest that every task of this deployment starts. */
+  readonly digests: Map<string, string>;
 }
 
 export interface EcsServiceState {

@@ -1,6 +1,7 @@
 import type {
   DeleteServiceRequest,
   DescribeClustersRequest,
+  DescribeServiceRevisionsRequest,
   DescribeServicesRequest,
   DescribeTaskDefinitionRequest,
   DescribeTasksRequest,
@@ -12,6 +13,7 @@ import type {
 import { AwsError, type Call, type Operation } from '../../service.ts';
 import { page, refuseUnsimulated, required } from '../regional/input.ts';
 import type { EcsClusterState, EcsServiceState, TaskState } from './model.ts';
+import { describeRevisions } from './revisions.ts';
 import { living, reconcile, shownTasks, stopTask } from './scheduler.ts';
 import type { EcsState } from './state.ts';
 import { setDesired, updateService } from './update.ts';
@@ -20,6 +22,7 @@ import { showService, showTask } from './views.ts';
 export function ecsOperations(state: EcsState): Record<string, Operation> {
   return {
     DescribeServices: (input: DescribeServicesRequest, call) => describeServices(state, input, call),
+    DescribeServiceRevisions: (input: DescribeServiceRevisionsRequest, call) => describeRevisions(state, input, call),
     UpdateService: (input: UpdateServiceRequest, call) => ({ service: showService(updateService(state, input, call)) }),
     DeleteService: (input: DeleteServiceRequest, call) => deleteService(state, input, call),
     ListServices: (input: ListServicesRequest, call) => listServices(state, input, call),

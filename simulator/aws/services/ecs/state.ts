@@ -1,4 +1,5 @@
 import { AwsError } from '../../service.ts';
+import type { Ecr } from '../ecr.ts';
 import type { TargetRegistry } from '../elastic-load-balancing-v2/elastic-load-balancing-v2.ts';
 import type { ServiceOptions } from '../regional/options.ts';
 import { remembered } from '../regional/remembered.ts';
@@ -8,6 +9,8 @@ import type { EcsClusterState, EcsServiceState, TaskDefinitionState } from './mo
 export interface EcsOptions extends ServiceOptions {
   /** The registry for tasks behind load balancers. A service with load balancers needs it. */
   readonly targets?: TargetRegistry;
+  /** Without a registry, deployments keep no digests. */
+  readonly images?: Pick<Ecr, 'resolveTag' | 'canPull'>;
 }
 
 /** Everything that ECS knows in all regions. */

@@ -2,6 +2,7 @@ import type { UpdateServiceRequest } from '@aws-sdk/client-ecs';
 import { AwsError, type Call } from '../../service.ts';
 import { refuseUnsimulated, required } from '../regional/input.ts';
 import type { EcsClusterState, EcsServiceState } from './model.ts';
+import { pinDigests } from './revisions.ts';
 import { exchanged, newDeployment, note, reconcile } from './scheduler.ts';
 import type { EcsState } from './state.ts';
 
@@ -33,6 +34,7 @@ export function updateService(state: EcsState, input: UpdateServiceRequest, call
   if (definition !== undefined) startDeployment(state, service, definition);
   service.healthCheckGracePeriod_s = input.healthCheckGracePeriodSeconds ?? service.healthCheckGracePeriod_s;
   if (input.desiredCount !== undefined) setDesired(state, service, input.desiredCount);
+  if (definition !== undefined) pinDigests(state, service);
   reconcile(state, service);
   return service;
 }

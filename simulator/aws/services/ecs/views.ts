@@ -1,5 +1,6 @@
 import type { Deployment, Service, Task, TaskSet } from '@aws-sdk/client-ecs';
 import type { DeploymentState, EcsServiceState, TaskState } from './model.ts';
+import { getRevisionArn } from './revisions.ts';
 import { alternates, living } from './scheduler.ts';
 
 /** Defaults of CreateService (API reference, DeploymentConfiguration): a daemon's tasks are replaced in their place. */
@@ -47,7 +48,13 @@ export function showService(service: EcsServiceState): Service {
     },
     // A service under CODE_DEPLOY has task sets where others have deployments.
     deployments: codeDeploy ? [] : service.deployments.map((one) => showDeployment(service, one)),
-    ...(codeDeploy ? { taskSets: service.deployments.map((one) => showTaskSet(service, one)) } : {}),
+    ...(codeDeploy
+      ? { taskSets: service.deployments.map((one) => showTaskSet(service, one)) }
+      : {
+          currentServiceRevisions: service.deployments
+            .toReversed()
+            .map((one) => ({ arn: getRevisionArn(service, one) })),
+        }),
     events: service.events.map(({ id, at_ms, message }) => ({ id, createdAt: new Date(at_ms), message })),
     schedulingStrategy: service.schedulingStrategy,
     ...(service.subnets.length === 0

@@ -23,6 +23,8 @@ export interface Secret {
   readonly kmsKeyId: string | undefined;
   readonly created_ms: number;
   changed_ms: number;
+  /** Only a primary secret has it, because AWS does not document whether a replica shows it. */
+  rotated_ms?: number;
   versions: Map<string, Stored>;
   /** Staging label -> version id: a label is on one version only. */
   stages: Map<string, string>;
@@ -119,6 +121,7 @@ export function describe(
     ...(secret.kmsKeyId === undefined ? {} : { KmsKeyId: secret.kmsKeyId }),
     CreatedDate: new Date(secret.created_ms),
     LastChangedDate: new Date(secret.changed_ms),
+    ...(secret.rotated_ms === undefined ? {} : { LastRotatedDate: new Date(secret.rotated_ms) }),
     VersionIdsToStages: Object.fromEntries(Array.from(secret.versions.keys(), (id) => [id, stagesOf(secret, id)])),
     ...(replicated ? { PrimaryRegion: secret.primaryRegion } : {}),
     ...(replicated

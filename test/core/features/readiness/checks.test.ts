@@ -56,6 +56,12 @@ describe.each(
   test('the check does not pass if an AWS call is denied, hangs or returns malformed data', async () => {
     const app = ready();
     for (const action of await asked(id)) {
+      // The tags are then compared instead (test/sim/broken-standby/aged.test.ts).
+      if (action === 'ecs:DescribeServiceRevisions') {
+        expect(id).toBe('images');
+        expect(listNotChecked(await judgedBy(check, { ...HEALTHY, [action]: {} })).join()).toContain(action);
+        continue;
+      }
       for (const why of ['denied', 'silent'] as const) {
         const answers = answering(HEALTHY);
         const read: ReadAws = (question) =>

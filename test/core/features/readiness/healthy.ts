@@ -128,12 +128,14 @@ export const HEALTHY: Answers = {
   'servicequotas:GetAWSDefaultServiceQuota': { Quota: { Value: 6 } },
   'servicequotas:GetServiceQuota': { Quota: { Value: 1_000 } },
   'ssm:DescribeParameters': { Parameters: [{ Name: 'mode', LastModifiedDate: new Date('2026-11-01') }] },
+  'ecs:DescribeServiceRevisions': { serviceRevisions: [{ containerImages: [{ containerName: 'web' }] }] },
   'ecs:DescribeServices': {
     services: [
       {
         status: 'ACTIVE',
         taskDefinition: 'web:1',
         runningCount: 1,
+        currentServiceRevisions: [{ arn: 'arn:aws:ecs:us-west-2:111122223333:service-revision/shop/web/1' }],
         deployments: [{ id: '1', status: 'PRIMARY', rolloutState: 'COMPLETED' }],
         networkConfiguration: {
           awsvpcConfiguration: { subnets: ['subnet-a', 'subnet-b', 'subnet-c'], securityGroups: ['sg-tasks'] },
