@@ -1,5 +1,6 @@
 import { type Capacity, HOLD_MIN_CAPACITY_MINUTES } from '../aws/capacity.ts';
 import { servesBoth } from '../base/config/serves.ts';
+import { KIND_TRAITS } from '../base/kinds.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { isAdjustmentDue } from './adjustment-due.ts';
@@ -19,6 +20,15 @@ const listChanges = (operations: readonly Operation[]) =>
   operations.flatMap(({ steps }) =>
     [...steps.values()].flatMap(({ acts }) => acts.flatMap(({ change }) => change ?? [])),
   );
+
+/**
+ * Returns whether the operation never restored the service: an expired request that kept its pre-warm, or a drill that
+ * a move ended. Either may have set a higher count than the move.
+ */
+const hasLeftRaise = ({ plan, ended, rollback }: Operation, service: string): boolean =>
+  KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back'
+    ? ended?.outcome === 'aborted' && !rollback?.done.some(({ resource }) => resource.name === service)
+    : ended?.outcome === 'expired' && rollback === undefined;
 
 /** Returns whether a minimum that was raised to match the load would show as drift in the infrastructure code's plan. */
 const wouldDriftFromCode = (holder: Operation): boolean =>
@@ -44,11 +54,7 @@ export function listMinimumsToRelease(
   const { region, services } = getIntent(holder).capacity;
   const olderOperations = operationsNewestFirst.slice(operationsNewestFirst.indexOf(holder) + 1);
   const previousHolder = findIntentHolder(olderOperations);
-  // Expired requests whose pre-warm was never rolled back. They may have set a different count, based on the load at
-  // that time.
-  const expiredRequests = olderOperations
-    .slice(0, previousHolder && olderOperations.indexOf(previousHolder))
-    .filter(({ ended, rollback }) => ended?.outcome === 'expired' && rollback === undefined);
+  const sincePreviousHolder = olderOperations.slice(0, previousHolder && olderOperations.indexOf(previousHolder));
   return services.flatMap(({ service, min: plannedMin, desired }) => {
     const configured = app?.services.find(({ name }) => name === service);
     // Once both regions serve, lambdas/reconciler/idle-minimums.ts lowers every minimum except those of workers.
@@ -58,7 +64,7 @@ export function listMinimumsToRelease(
         .filter((change) => change.region === region && change.resource.name === service)
         .map((change) => ({ from: getPreviousCapacity(change).min ?? 0, to: (change.after as Capacity).min ?? 0 }))
         .filter(({ from, to }) => from !== to);
-    const leftoverRaises = listMinChanges(expiredRequests);
+    const leftoverRaises = listMinChanges(sincePreviousHolder.filter((older) => hasLeftRaise(older, service)));
     const heldMin = Math.max(desired, ...leftoverRaises.map(({ to }) => to));
     const minBeforeRaise = listMinChanges(operationsNewestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);

@@ -123,6 +123,22 @@ describe('restoring a raised minimum to `active.min`', () => {
       { service: 'web', heldMin: 22, minToRestore: 4 },
     ]);
   });
+
+  test.each([
+    ['kept', [], 7],
+    ['restored', [{ resource: { kind: 'ecs', name: 'web' }, region: STANDBY, value: {} }], 6],
+  ])('a promote lowers the minimum after an aborted drill that %s its higher one', (_, done, heldMin) => {
+    const promote = approvedOperation([raised(done.length > 0 ? 4 : 7, heldMin), ended('verify', 300)]);
+    const drill = {
+      ...approvedOperation([raised(4, 7)]),
+      plan: { ...promote.plan, kind: 'drill' },
+      ended: { outcome: 'aborted' },
+      rollback: { done, left: [] },
+    } as never;
+    expect(listMinimumsToRelease(promote, [promote, drill], Date.parse(later(3_600)))).toEqual([
+      { service: 'web', heldMin, minToRestore: 4 },
+    ]);
+  });
 });
 
 describe('load samples', () => {
