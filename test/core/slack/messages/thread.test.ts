@@ -90,7 +90,7 @@ describe('an operation’s Slack thread', () => {
     [
       'that people were paged',
       of('approval-paged', { round: 1, stage: 1, stages: 2, why: 'no approver answered' }),
-      /Muster paged the approvers\* \(1 of 2\): no approver answered$/,
+      /Muster is paging the approvers\* \(1 of 2\): no approver answered$/,
     ],
     [
       'that paging failed',
