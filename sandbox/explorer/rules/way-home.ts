@@ -9,7 +9,7 @@ import { hasSkipped, type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 /** Time for a stuck step to pause, for people to read its offer, and for the way home. Open questions do not count. */
 const MAX_DOWN_MIN = 16;
 /** These faults leave Muster all that it needs to serve users at home. */
-const STANDBY_FAULTS = /^(tasks-do-not-start|standby-(answers|fails|refuses|hangs))/;
+const STANDBY_FAULTS = /^(tasks-do-not-start|digest-deleted|standby-(answers|fails|refuses|hangs))/;
 
 function isDatabaseDown({ app: { config, services } }: Scene, side: Side): boolean {
   return config.database.kind !== 'none' && !services.rds.acceptsReads(config[side], config.database[side]);
