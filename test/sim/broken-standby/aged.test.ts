@@ -11,6 +11,7 @@ import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
 import { type Account, type Break, checkAccount } from './account.ts';
 import {
+  ARCHIVED_DIGEST,
   DELETED_DIGEST,
   deleteOldImage,
   inTurn,
@@ -40,6 +41,8 @@ const failReads = (context: CheckContext, why: ReadFailureKind, calls: RegExp): 
 test.each<[string, boolean, Break[2]]>([
   ['a deleted digest beside running tasks', true, DELETED_DIGEST],
   ['a deleted digest at zero tasks', false, inTurn(DELETED_DIGEST, stopTasks(STANDBY))],
+  ['an archived digest', false, ARCHIVED_DIGEST],
+  ['an archived image that the tag names', true, ({ ecr }) => ecr.archiveImage(STANDBY, 'sha256:web')],
   ['an old digest', false, OLD_DIGEST],
   ['a copied zone', false, ZONE_COPIED],
 ])('%s holds an armed promote: %s', (_, holds, setup) =>

@@ -39,6 +39,7 @@ export const deleteOldImage =
     ecr.deleteImage(region, 'web', 'sha256:web');
 export const OLD_DIGEST: Plant = inTurn(pushImage(), redeploy(HOME));
 export const DELETED_DIGEST: Plant = inTurn(OLD_DIGEST, deleteOldImage(STANDBY));
+export const ARCHIVED_DIGEST: Plant = inTurn(OLD_DIGEST, ({ ecr }) => ecr.archiveImage(STANDBY, 'sha256:web'));
 
 const ageSidecar = (settings: ContainerDefinition = {}): Plant =>
   inTurn(
@@ -84,11 +85,8 @@ export const AGED_PARTS: readonly Break[] = [
   ['images', 'warn: proxy of ECS service shop/web in us-west-2 has another image', ageSidecar()],
   ['images', 'fail: web:1@sha256:web does not exist', DELETED_DIGEST],
   ['images', 'warn: web:1@sha256:web does not exist', inTurn(DELETED_DIGEST, stopTasks(STANDBY))],
-  [
-    'images',
-    'warn: web:1@sha256:web is ARCHIVED',
-    inTurn(OLD_DIGEST, ({ ecr }) => ecr.archiveImage(STANDBY, 'sha256:web')),
-  ],
+  ['images', 'fail: web:1@sha256:web is ARCHIVED', ARCHIVED_DIGEST],
+  ['images', 'warn: web:1@sha256:web is ARCHIVED', inTurn(ARCHIVED_DIGEST, stopTasks(STANDBY))],
   ['secrets', 'warn: is older than the rotation of the secret database', rotatePassword()],
   ['secrets', 'warn: again with CodeDeploy', { changes: { codeDeploy: ['web'] }, plant: rotatePassword() }],
   ['name-servers', 'warn: for example.com it asks ns-9.awsdns-09.com, ns-99.awsdns-99.net', ZONE_COPIED],
