@@ -263,6 +263,18 @@ export class People {
       stage.unusedAborts.push({ id, paused_ms: Date.parse(since), at_ms: stage.now_ms() });
     if (manner === 'wait') return;
     if (manner === 'hesitate') return this.#hesitate(app, operation);
+    if (shown !== undefined) return this.#answerPause(app, operation, shown, manner);
+  }
+
+  async #answerPause(
+    app: RunningApplication,
+    operation: Operation,
+    shown: ReturnType<typeof listPausedSteps>[number],
+    manner: Act['people'],
+  ): Promise<void> {
+    const stage = this.#stage;
+    const { id } = operation;
+    const { pause } = shown;
     // The writer is home, and home is lost: the pause asks for a promote.
     if (pause?.cause === 'region-lost' && operation.noReturn !== undefined && operation.plan.kind === 'failback') {
       await this.#type(app, PLAIN_ACT).catch((error: Error) => stage.note(`not requested: ${error.message}`));
@@ -276,17 +288,16 @@ export class People {
     if (pause?.waitsFor === 'route53-api') return this.#leaveRoute53Stall(app, operation);
     const nth = this.#pauses.get(id) ?? 0;
     this.#pauses.set(id, nth + 1);
-    const stallChoice = shown && pause?.cause === 'stalled' ? chooseAtStall(app, operation, shown) : undefined;
+    const stallChoice = pause?.cause === 'stalled' ? chooseAtStall(app, operation, shown) : undefined;
     if (stallChoice === 'skip') return this.#team.decide(operation, stallChoice);
     // If the way back is refused or not approved, they try something else in between.
     if (stallChoice === 'move-back' && nth % 3 === 0)
       return this.#type(app, PLAIN_ACT, app.name, operation.plan.kind === 'promote');
-    if (shown?.step === 'await-sync' && shown.retryCount === 0) {
+    if (shown.step === 'await-sync' && shown.retryCount === 0) {
       typeCopyCommands(stage.world, app.config, pause?.commands ?? []);
     }
     const usual = AT_PAUSES[nth % AT_PAUSES.length] ?? 'retry';
-    const choice =
-      usual === 'skip' && manner !== 'insist' && shown ? reconsiderSkip(stage, app, operation, shown) : usual;
+    const choice = usual === 'skip' && manner !== 'insist' ? reconsiderSkip(stage, app, operation, shown) : usual;
     return choice === 'abort' ? this.abort(operation) : this.#team.decide(operation, choice);
   }
 }

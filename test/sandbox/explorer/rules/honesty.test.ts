@@ -48,7 +48,7 @@ test.each([
 ])('%s', (_, name, expected) => {
   const history: Truth[] = [];
   const posts: Posted[] = [];
-  const { hooks, failures, truth } = startRule(HONESTY['words-are-true'], {}, { history, posts });
+  const { hooks, failures, truth } = startRule(HONESTY['words-are-true'], { faultSpans: [] }, { history, posts });
   const { at_ms } = truth;
   hooks.onChange?.({ caller: { name } } as FaultPoint);
   history.push({ ...truth, at_ms: at_ms + 2_000, isWell: false });

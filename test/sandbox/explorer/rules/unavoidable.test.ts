@@ -22,10 +22,11 @@ test.each([
   ['a wait that paged people chose', {}, pageAt(40), 1, [50, 150]],
   ['no wait without a page since the pause', {}, pageAt(25), 1, []],
 ])('listUnavoidableSpans excuses %s', (_, config, stage, failingShare, bounds_ms) => {
+  const app = { config: { ...shop(), ...config } };
   const scene = {
-    app: { config: { ...shop(), ...config } },
+    app,
     history: [{ at_ms: 15, failingShare }],
-    stage: { faultSpans: [], regionChanges: [], unusedAborts: [], ...stage },
+    stage: { app, faultSpans: [], regionChanges: [], unusedAborts: [], ...stage },
   } as unknown as Scene;
   expect(listUnavoidableSpans(scene, [MOVE]).flatMap(({ from_ms, to_ms }) => [from_ms, to_ms])).toEqual(bounds_ms);
 });
