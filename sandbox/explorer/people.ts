@@ -1,4 +1,5 @@
 import { findPauseDecision } from '../../core/engine/approvals.ts';
+import type { StepState } from '../../core/engine/folds/steps.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listPausedSteps } from '../../core/slack/messages/state.ts';
 import { findWayBack } from '../../core/steps/diagnosis/way-back.ts';
@@ -269,7 +270,7 @@ export class People {
   async #answerPause(
     app: RunningApplication,
     operation: Operation,
-    shown: ReturnType<typeof listPausedSteps>[number],
+    shown: StepState,
     manner: Act['people'],
   ): Promise<void> {
     const stage = this.#stage;

@@ -45,7 +45,7 @@ test('a database that needs repair pages only once its writes fail', async () =>
 
 test('no list says "ready" while an API that the move needs fails', async () => {
   const words: Word[] = ['no-db', 'ecs', 'record'];
-  await tellStory(buildShape(words, words, words, words), async (story) => {
+  const failures = await tellStory(buildShape(words, words, words, words), async (story) => {
     expect(await story.look('status')).toContain('4 ready to promote');
     failCalls(story.world, { region: 'us-west-2', service: 'ecs', how: '503' });
     await story.wait(1.5);
@@ -55,4 +55,5 @@ test('no list says "ready" while an API that the move needs fails', async () => 
     failCalls(story.world, { service: 'route-53', how: '503' });
     expect(await story.look('status')).toContain('app3 is NOT ready');
   });
+  expect(failures).toEqual([]);
 });

@@ -148,7 +148,7 @@ test.each([
   const applications = Object.fromEntries(
     Object.entries(config.applications).map(([name, app]) => [name, { ...app, watch: false }]),
   );
-  await tellStory({ ...config, applications }, async (story) => {
+  const failures = await tellStory({ ...config, applications }, async (story) => {
     await leaveLostHomeByHand(story);
     expect(await story.look('may-deploy shop')).toContain('does not follow it');
     story.setHomeServes(true);
@@ -156,4 +156,5 @@ test.each([
     expect(await story.look('may-deploy shop us-east-2')).toMatch(answer);
     expect(await story.look('may-deploy shop us-west-2')).toContain('*Yes.*');
   });
+  expect(failures).toEqual([]);
 });

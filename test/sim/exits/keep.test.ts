@@ -34,6 +34,9 @@ describe('an old plan with keep', () => {
   test('is void after the promote has succeeded, also behind a later request', { tags: 'core' }, () =>
     play([], async (story) => {
       const repair = await strandUsers(story);
+      // Home has taken writes from its return until the fence, which the reconciler sets within its minute.
+      const { lost_min } = measureWrites(story);
+      expect(lost_min).toBeLessThanOrEqual(1.5);
       await story.look(KEEP);
       repair();
       await story.wait(5);
@@ -43,7 +46,7 @@ describe('an old plan with keep', () => {
       await expect(story.submit()).rejects.toThrow(GONE_ON);
       expect(story.listOperations().map(({ ended }) => ended?.outcome)).toEqual(['succeeded', 'declined']);
       expect(story.readUsers()).toEqual(['us-west-2 ok>us-west-2']);
-      expect(measureWrites(story).lost_min).toBeLessThan(0.5);
+      expect(measureWrites(story).lost_min).toBe(lost_min);
     }),
   );
 

@@ -125,10 +125,13 @@ test('an armed application is not called served in a standby that has its users 
 
 test.each<Word>(['aurora', 'no-db'])('hanging writes do not delay an armed promote: %s', async (database) => {
   const delays_ms: number[] = [];
-  for (const more of [['no-write-url'], []] as const)
-    await tellStory(buildShape([database, 'ecs', 'stop', 'armed', ...more]), async (story) => {
-      await failWrites(story, 'home', { how: 'hang' });
-      await failWrites(story, 'standby', { how: 'hang' });
+  for (const more of [['no-write-url'], []] as const) {
+    const failures = await tellStory(buildShape([database, 'ecs', 'stop', 'armed', ...more]), async (story) => {
+      // The control sends no test write, so it could not notice the fault.
+      if (more.length === 0) {
+        await failWrites(story, 'home', { how: 'hang' });
+        await failWrites(story, 'standby', { how: 'hang' });
+      }
       await story.wait(2);
       story.setHomeServes(false);
       await story.wait(5);
@@ -138,6 +141,8 @@ test.each<Word>(['aurora', 'no-db'])('hanging writes do not delay an armed promo
       );
       delays_ms.push((request?.at_ms ?? Number.NaN) - story.startedAt_ms);
     });
+    expect(failures).toEqual([]);
+  }
   const [withoutWrites_ms = 0, withWrites_ms] = delays_ms;
   // Each call's latency is drawn anew, which shifts the request by a fraction of a second.
   expect(withWrites_ms).toBeLessThan(withoutWrites_ms + 1000);
