@@ -1,0 +1,63 @@
+/** The descriptions of the keys under `traffic`. */
+export const TRAFFIC_DESCRIPTIONS = {
+  'applications.<name>.traffic': {
+    description: 'How users are moved.',
+    keys: {
+      strategy:
+        '`stop` (a DNS failover, short for "standby takes over primary"; recommended because it needs no control plane, docs/start/traffic.md#the-traffic-strategy-stop), `record` (with the records that you have, docs/start/traffic.md#the-traffic-strategy-record), `arc` (routing controls, docs/start/traffic.md#the-traffic-strategy-arc), `accelerator` (Global Accelerator, docs/start/traffic.md#the-traffic-strategy-accelerator) or `function` (your own switch, docs/start/traffic.md#the-traffic-strategy-function). The last two have no hosted zone. `function` needs `verify.regionHeader`.',
+      record:
+        'The name that users resolve, or the name behind it whose records choose the region. A wildcard, such as `"*.example.com"`, is verified through the host of `verify.healthUrl`.',
+      names: 'Further names in the same hosted zone, such as `www`. All move together. At most 20.',
+      early:
+        'Moves users while Aurora is still moving the writer, and moves them back if AWS cancels that. Not done in a planned move if tasks write through the global endpoint. With a read replica or a `listener`, done only in a forced move with `listener.page`.',
+      routing:
+        'The record sets that `rehearse --config` and `sandbox` simulate: `simple` (if left out), `cname`, `failover` (a pair with health checks), `weighted`, `latency` or `geolocation`. In `failover-page` and `weighted-page` the other set is a maintenance page. A move relies on it while Route 53 cannot be read, and `doctor` compares it with Route 53.',
+      standbyCheckId:
+        "With `serves: both`: the health check of the standby's record sets, and of no other set. `/dr take-out` pins it to unhealthy.",
+      hostedZoneId: 'The public hosted zone of these names.',
+      ttl_s:
+        "How long resolvers may keep the answer. At most 300; it is part of the downtime, so use 60 or less. For an alias, write the target's TTL.",
+      '{home,standby}.target':
+        "The load balancer's own host name, with or without `dualstack.`. Or what else your record sets lead to: API Gateway's `execute-api` name, or the region's own name in your zone.",
+      '{home,standby}.zoneId':
+        "The target's hosted zone id. Left out, it follows from AWS's name of a load balancer, an API or a distribution. For a name in your own zone, repeat `hostedZoneId`.",
+      'controls.{home,standby}': 'The routing control that lets users into the region.',
+      'endpointGroups.{home,standby}': "The ARN of the region's endpoint group. Both belong to one listener.",
+      'function.observe': 'The Lambda function that says to which regions users are led. It must change nothing.',
+      'function.set': 'The Lambda function that leads users to a region.',
+      endpoints: 'The five endpoints of the routing control cluster, as the console shows them.',
+      ipv6: 'The names have AAAA records, and the load balancers are dual-stack. Muster then creates, checks and waits for both families. The strategy `record` moves AAAA records in any case.',
+      'flag.bucket': 'The bucket of the flag, in the standby region.',
+      'flag.key': 'The object that the inverted health check watches.',
+      healthCheckId: 'The inverted health check of the PRIMARY record, which watches the flag.',
+      homeCheckId:
+        'Your own health check of home. If you set it, PRIMARY needs a CALCULATED check of both, and Route 53 also moves users by itself when home fails (docs/start/traffic.md#failover-without-a-promote).',
+      recordsInStack:
+        'With `false`, the stack Stop creates no records, and `muster adopt-record` replaces your live record by the pair (docs/start/traffic.md#from-your-live-record-to-the-pair). Left out, the stack creates them.',
+      interval_s: 'The request interval of `healthCheckId`, 10 or 30.',
+      threshold: 'The failure threshold of `healthCheckId`.',
+    },
+    containerKeys: {
+      controls: 'The routing controls of the strategy `arc`.',
+      '{home,standby}': 'The load balancer in each region.',
+      endpointGroups: 'The endpoint groups of the strategy `accelerator`.',
+      function: 'Your switch driver, for the strategy `function`. Deploy both functions in both regions.',
+      flag: 'The object that moves users.',
+    },
+  },
+  'applications.<name>.traffic.entrances[]': {
+    description:
+      'Names with load balancers of their own, at most 5. They move with `traffic.record`, the main entrance. For `stop`, `record` and `arc`.',
+    keys: {
+      record: 'The name that users resolve.',
+      names: 'Further names with the same targets and hosted zone.',
+      hostedZoneId: 'Default: `traffic.hostedZoneId`.',
+      '{home,standby}.target': "The entrance's load balancer or API Gateway in that region.",
+      '{home,standby}.zoneId': 'As in `traffic`.',
+      healthUrl: 'Asked before a planned move and after every move, without `verify.headers`. Not watched.',
+      ipv6: 'The names also have AAAA records.',
+      routing: 'As `traffic.routing`, which is not inherited.',
+    },
+    containerKeys: { '{home,standby}': 'The load balancer in each region.' },
+  },
+};
