@@ -5,7 +5,7 @@ _muster() {
   local word="\${COMP_WORDS[COMP_CWORD]}" words
   if [ "$COMP_CWORD" = 1 ]; then words="${commands.join(' ')}"
   elif [ "\${word#-}" != "$word" ]; then
-    words="$(muster help "\${COMP_WORDS[1]}" 2>/dev/null | grep -oE -e '--[a-z][a-z-]+' | sort -u)"
+    words="$(muster help "\${COMP_WORDS[1]}" 2>/dev/null | grep -oE -e '--[a-z][a-z-]+' | grep -vx -e --no-install | sort -u)"
   fi
   if [ -n "$words" ]; then COMPREPLY=($(compgen -W "$words" -- "$word"))
   else COMPREPLY=($(compgen -f -- "$word")); fi

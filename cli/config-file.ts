@@ -36,7 +36,10 @@ function withConfigErrors<T>(file: string, read: () => T): T {
     }
     const isMissing = (error as { code?: unknown }).code === 'ENOENT';
     if (!isMissing) throw error;
-    throw new UsageError(`there is no ${file}`, "'npx muster init' writes one, and --config names another.");
+    throw new UsageError(
+      `there is no ${file}`,
+      "'npx --no-install muster init' writes one, and --config names another.",
+    );
   }
 }
 

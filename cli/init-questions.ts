@@ -45,7 +45,7 @@ export class InitQuestions {
     const words = [...this.#args, ...this.#answersAsFlags].map((word) =>
       /^[\w./-]+$/.test(word) ? word : shellQuote(word),
     );
-    console.error(`\nTo keep your answers, continue with:\n  npx muster init ${words.join(' ')}`);
+    console.error(`\nTo keep your answers, continue with:\n  npx --no-install muster init ${words.join(' ')}`);
   }
 
   /** Runs `work` with raw mode off. In raw mode, Ctrl-C sends no SIGINT, so it could not interrupt a long discovery. */

@@ -143,7 +143,7 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
   for (const note of listRemainingSetupNotes(answers, result)) console.log(note);
   const configFlag = outFile === 'muster.yaml' ? '' : ` --config ${shellQuote(outFile)}`;
   console.log(
-    `Next: npx muster doctor --before-deploy${configFlag}, which only reads. Then npx muster setup${configFlag} deploys.`,
+    `Next: npx --no-install muster doctor --before-deploy${configFlag}, which only reads. Then npx --no-install muster setup${configFlag} deploys.`,
   );
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
@@ -332,7 +332,9 @@ function listRemainingSetupNotes(
   const identityProblem = init?.callerPersonId ? findIdentityProblem(callerArn) : undefined;
   return [
     ...(hasPlaceholder
-      ? ["Slack's ids with the word PLACEHOLDER stay until the Slack app exists: npx muster setup fills them in."]
+      ? [
+          "Slack's ids with the word PLACEHOLDER stay until the Slack app exists: npx --no-install muster setup fills them in.",
+        ]
       : []),
     ...(identityProblem === undefined
       ? []

@@ -37,7 +37,7 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
     if (args.some((arg) => /^--dry-?run\b/.test(arg)))
       throw new UsageError(
         'there is no --dry-run',
-        "'npx muster plan' shows what a move would do, and starts nothing.",
+        "'npx --no-install muster plan' shows what a move would do, and starts nothing.",
       );
     const { values, positionals } = parseArgs({
       args: [...args],
@@ -184,7 +184,7 @@ export async function connectToMuster({
           formatAccessProblem(error) ??
           `${describeAwsError(error).text}: sign in to AWS first, such as with \`aws sso login\``;
         if (!(error instanceof MfaError)) throw new RemoteCommandError(text, 'signed-out', error);
-        const watchText = `${error.message}. An operation that has started goes on: follow it with \`npx muster watch\``;
+        const watchText = `${error.message}. An operation that has started goes on: follow it with \`npx --no-install muster watch\``;
         throw new RemoteCommandError(hasAnswered ? watchText : text, 'refused', error);
       }
     },

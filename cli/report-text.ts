@@ -71,7 +71,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...formatViolations(result),
     `Ledger: ${formatCount(result.ledger.events, 'event')}, ${result.ledger.verified ? 'chain verified' : 'CHAIN BROKEN'}`,
     '',
-    'Other scenarios: npx muster rehearse --list',
+    'Other scenarios: npx --no-install muster rehearse --list',
   ].join('\n');
 }
 

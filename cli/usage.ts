@@ -35,7 +35,7 @@ function printUsageError(command: string, usage: string, problem: string, todo: 
   // Remove Node's hint on positional arguments that begin with '-', because no command takes one.
   const shortProblem = problem.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
   console.error(`muster ${command}: ${shortProblem}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
-  console.error(todo ?? `'npx muster ${command} --help' shows its options.`);
+  console.error(todo ?? `'npx --no-install muster ${command} --help' shows its options.`);
   return 2;
 }
 

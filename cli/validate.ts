@@ -51,7 +51,7 @@ function findProblems(file: string): Problems & { readonly config?: Config } {
       : { errors: result.failure, warnings: result.listWarnings?.() ?? [] };
   } catch (error) {
     if (!(error instanceof UsageError || (error instanceof Error && 'syscall' in error))) throw error;
-    const fix = `${error.message}. Name the file with --config, or write one with 'npx muster init'`;
+    const fix = `${error.message}. Name the file with --config, or write one with 'npx --no-install muster init'`;
     return { errors: [{ key: '(the file)', value: '', line: undefined, fix }], warnings: [] };
   }
 }
@@ -64,6 +64,6 @@ function formatProblems(file: string, { errors, warnings }: Problems, config: Co
     ...(config === undefined ? [] : listModeLines(config)),
     errors.length > 0
       ? `${file} has ${formatCount(errors.length, 'error')} and ${warningCount}. Correct it, and validate it again.`
-      : `${file} is valid${warnings.length > 0 ? `, with ${warningCount}` : ''}. 'npx muster rehearse' plays it, and 'npx muster doctor' compares it with AWS.`,
+      : `${file} is valid${warnings.length > 0 ? `, with ${warningCount}` : ''}. 'npx --no-install muster rehearse' plays it, and 'npx --no-install muster doctor' compares it with AWS.`,
   ].join('\n');
 }

@@ -25,7 +25,7 @@ const EMOJI_PATTERN = new RegExp(`(?<!\\w):(${Object.keys(EMOJI_SIGNS).join('|')
 
 /**
  * Converts Slack's mrkdwn (docs.slack.dev/messaging/formatting-message-text) to terminal text. Slash commands become
- * `npx muster` commands.
+ * `npx --no-install muster` commands.
  */
 export function toTerminalText(mrkdwn: string, isColored: boolean): string {
   const text = mrkdwn
@@ -36,7 +36,7 @@ export function toTerminalText(mrkdwn: string, isColored: boolean): string {
     .replace(/<[@#!][^>]*>\s?/g, '')
     .replace(/<(https?:[^>]*)>/g, '$1')
     .replace(EMOJI_PATTERN, (code, name: string) => EMOJI_SIGNS[name] ?? code)
-    .replace(SLASH_COMMAND_PATTERN, '$1npx muster ')
+    .replace(SLASH_COMMAND_PATTERN, '$1npx --no-install muster ')
     .replace(BOLD_PATTERN, isColored ? BOLD_REPLACEMENT : '$1');
   return unescapeMrkdwn(text);
 }

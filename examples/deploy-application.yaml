@@ -24,7 +24,7 @@ jobs:
         working-directory: muster
       - name: May we deploy?
         working-directory: muster
-        run: npx muster may-deploy shop "$REGION"    # every status but 0 ends the job here
+        run: npx --no-install muster may-deploy shop "$REGION"    # every status but 0 ends the job here
       - run: ./deploy.sh "$REGION"
 
 # To wait for up to an hour instead, use this step for "May we deploy?". It still ends at once if Muster does not answer.
@@ -35,7 +35,7 @@ jobs:
 #        run: |
 #          for minute in $(seq 60); do
 #            status=0
-#            npx muster may-deploy shop "$REGION" || status=$?
+#            npx --no-install muster may-deploy shop "$REGION" || status=$?
 #            [ "$status" -eq 3 ] || exit "$status"
 #            sleep 60
 #          done

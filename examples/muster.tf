@@ -1,4 +1,4 @@
-# Deploys the folder "muster" that `npx muster package --out muster` writes beside this file (docs/reference/deployment.md).
+# Deploys the folder "muster" that `npx --no-install muster package --out muster` writes beside this file (docs/reference/deployment.md).
 
 provider "aws" {
   region = "us-west-2" # the standby region: Muster lives there

@@ -15,16 +15,16 @@ jobs:
       - name: Would it deploy?
         run: npx cdk synth --quiet
       - name: Rehearse the loss of the home region
-        run: npx muster rehearse --all
+        run: npx --no-install muster rehearse --all
       - name: Rehearse the way back
-        run: npx muster rehearse failback --all
+        run: npx --no-install muster rehearse failback --all
       - uses: aws-actions/configure-aws-credentials@v4
         with:
           role-to-assume: arn:aws:iam::111122223333:role/muster-doctor # ReadOnlyAccess, and never a secret
           aws-region: us-west-2
       - name: Is everything there that it names?
-        run: npx muster doctor --before-deploy
+        run: npx --no-install muster doctor --before-deploy
       - name: What Terraform deploys
-        run: npx muster package --out muster
+        run: npx --no-install muster package --out muster
       - uses: actions/upload-artifact@v4
         with: { name: muster, path: muster }

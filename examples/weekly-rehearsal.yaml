@@ -17,6 +17,6 @@ jobs:
           aws-region: us-west-2            # where Muster runs
       - run: npm ci
       - name: Is the application free?
-        run: npx muster may-deploy shop    # every no ends the job here
+        run: npx --no-install muster may-deploy shop    # every no ends the job here
       - name: Rehearse
-        run: echo yes | npx muster drill shop weekly   # status 0 if every check passed, else 1
+        run: echo yes | npx --no-install muster drill shop weekly   # status 0 if every check passed, else 1

@@ -36,6 +36,7 @@ const MAX_PRINTED_PROBLEMS = 50;
 export function requireValidConfig(result: ConfigResult, file: string): Config {
   if (result.ok) return result.value.config;
   const lines = result.failure.slice(0, MAX_PRINTED_PROBLEMS).map((problem) => formatConfigProblem(problem, file));
-  if (result.failure.length > lines.length) lines.push("There are more problems: 'npx muster validate' lists them.");
+  if (result.failure.length > lines.length)
+    lines.push("There are more problems: 'npx --no-install muster validate' lists them.");
   throw new InvalidConfigError(lines.join('\n'));
 }

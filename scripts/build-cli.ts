@@ -82,7 +82,7 @@ async function removeOthers(made: readonly string[]): Promise<void> {
 }
 
 /**
- * In its own repository npx finds a command here; npm links only the commands of dependencies. It runs the sources, with the
+ * In its own repository `npx` finds a command here; npm links only the commands of dependencies. It runs the sources, with the
  * project's own Node, so that it is never older than they are.
  */
 async function linkCommand(): Promise<void> {

@@ -10,7 +10,7 @@ body:
     id: version
     attributes:
       label: Version
-      description: The output of `npx muster --version`, and the commit if you installed from git.
+      description: The output of `npx --no-install muster --version`, and the commit if you installed from git.
     validations:
       required: true
   - type: dropdown
@@ -31,13 +31,13 @@ body:
   - type: textarea
     id: report
     attributes:
-      label: The output of `npx muster report --json`
+      label: The output of `npx --no-install muster report --json`
       description: Its durations correct the simulator's.
       render: json
   - type: textarea
     id: doctor
     attributes:
-      label: The output of `npx muster doctor`
+      label: The output of `npx --no-install muster doctor`
       render: text
   - type: textarea
     id: application

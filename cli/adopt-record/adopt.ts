@@ -118,7 +118,7 @@ async function sendChanges(
         ? 'The failover pair is on all name servers.'
         : 'Route 53 has the failover pair, and still distributes it.',
       'If Terraform or CloudFormation manages the old record, make it forget that record without deleting it.',
-      'Then run `npx muster doctor`.',
+      'Then run `npx --no-install muster doctor`.',
     ].join('\n'),
   );
   return 0;

@@ -18,7 +18,7 @@ const PLAIN_TERMS: readonly (readonly [RegExp, string])[] = [
 ];
 
 export const formatDraftFix = ({ home, standby }: RegionPair): string =>
-  `run npx muster discover --home ${home} --standby ${standby}, complete what it writes, and audit that with --config`;
+  `run npx --no-install muster discover --home ${home} --standby ${standby}, complete what it writes, and audit that with --config`;
 
 /** Removes each clause that speaks of muster.yaml or one of its keys. The result may be empty. */
 const removeFileClauses = (text: string): string =>

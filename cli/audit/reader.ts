@@ -15,7 +15,7 @@ export const NOT_ASKED_ID = 'not-asked';
 const MAX_ERROR_LENGTH = 200;
 
 const suggestPermissionFix = (action: string): string =>
-  `allow ${action} to your identity, and check that no service control policy denies it. npx muster audit --policy prints all that an audit needs`;
+  `allow ${action} to your identity, and check that no service control policy denies it. npx --no-install muster audit --policy prints all that an audit needs`;
 const suggestRetry = (): string => "run the audit again. If that stays, check this machine's network and status.aws";
 
 /** Returns a failed read as a problem. Its id names the region, as that of a check's failed read does. */

@@ -157,7 +157,7 @@ export function formatDiscoverySummary(
     guessCount === 0 ? 'Read it' : `Confirm the ${guessCount === 1 ? 'guess' : `${guessCount} guesses`} marked CHECK`;
   const lines = [
     problems.length === 0
-      ? `${file} is written. ${task}${nextCommand === null ? '.' : `, then: npx muster ${nextCommand}`}`
+      ? `${file} is written. ${task}${nextCommand === null ? '.' : `, then: npx --no-install muster ${nextCommand}`}`
       : `${file} is written; ${problems.length} ${problems.length === 1 ? 'key is' : 'keys are'} left to fill in:`,
     ...problems.map(({ key, fix }) => `  ${key}: ${fix}`),
     ...(problems.length > 0 && guessCount > 0 ? [`${task}.`] : []),

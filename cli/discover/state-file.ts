@@ -133,7 +133,7 @@ async function readStandardInput(): Promise<Buffer> {
     throw new InvalidStateFileError(
       '-',
       'reads standard input, which is a terminal',
-      'Pipe the state in: terraform state pull | npx muster discover --tfstate - ...',
+      'Pipe the state in: terraform state pull | npx --no-install muster discover --tfstate - ...',
     );
   const chunks: Buffer[] = [];
   let length_bytes = 0;

@@ -37,7 +37,7 @@ export async function checkBreakGlass(
   );
   return createDoctorReport(
     findings,
-    'without Slack, type npx muster status; docs/on-call/no-slack.md, section "Slack is down", has the rest',
+    'without Slack, type npx --no-install muster status; docs/on-call/no-slack.md, section "Slack is down", has the rest',
   );
 }
 
@@ -65,7 +65,7 @@ async function checkMusterResponds(region: string, connect: () => Promise<Muster
   } catch (error) {
     if (!(error instanceof RemoteCommandError)) throw error;
     const means = 'without Slack no one can move an application';
-    const todo = 'do what it says, then run npx muster doctor --break-glass again';
+    const todo = 'do what it says, then run npx --no-install muster doctor --break-glass again';
     return bad('Muster', { what: `${error.message} (${region})`, means, todo });
   }
 }

@@ -31,7 +31,8 @@ export function createDoctorReader(): ReadAws {
     deadline_ms: Number.POSITIVE_INFINITY,
     suggestPermissionFix: (action, region) =>
       `allow ${action} in ${region} to your identity, or use credentials that allow it`,
-    suggestRetry: (region) => `check the state of ${region} (status.aws), then run npx muster doctor again`,
+    suggestRetry: (region) =>
+      `check the state of ${region} (status.aws), then run npx --no-install muster doctor again`,
   }).read;
 }
 

@@ -101,7 +101,7 @@ export async function runDoctor(
       bad('configuration', {
         what: formatConfigProblem(problem, file),
         means,
-        todo: 'fix it, then run npx muster doctor again',
+        todo: 'fix it, then run npx --no-install muster doctor again',
       }),
     );
     const draft = completeDraftConfig(configResult, file);
@@ -169,7 +169,7 @@ async function checkAccount(
   if (isBeforeDeploy) {
     return createDoctorReport(
       [...findingsWithApps, ...placeholderFindings, DEPLOYMENT_SKIPPED_FINDING],
-      'run npx muster setup. If you deploy in another way, run npx muster doctor afterwards',
+      'run npx --no-install muster setup. If you deploy in another way, run npx --no-install muster doctor afterwards',
       verdicts.notChecked,
     );
   }
@@ -184,7 +184,7 @@ async function checkAccount(
       ...allFindings,
       ...placeholderFindings.filter(({ what }) => !allFindings.some((finding) => finding.what === what)),
     ],
-    'type /dr status in Slack, then rehearse a promote with your team: npx muster rehearse. If another app answers, give Muster its own command: set slack.command in muster.yaml, deploy, and paste the new manifest (npx muster manifest) into the Slack app',
+    'type /dr status in Slack, then rehearse a promote with your team: npx --no-install muster rehearse. If another app answers, give Muster its own command: set slack.command in muster.yaml, deploy, and paste the new manifest (npx --no-install muster manifest) into the Slack app',
     verdicts.notChecked,
   );
 }
@@ -192,13 +192,13 @@ async function checkAccount(
 const SLACK_PENDING_FINDING: DoctorFinding = {
   area: 'Slack',
   status: 'warn',
-  what: 'Slack is not connected yet: npx muster setup does that',
+  what: 'Slack is not connected yet: npx --no-install muster setup does that',
 };
 
 const DEPLOYMENT_SKIPPED_FINDING = skipped('deployment', {
   what: 'skipped: the deployment, its secrets and Slack (--before-deploy)',
   means: 'what runs now may differ from muster.yaml',
-  todo: 'run npx muster doctor after the deployment',
+  todo: 'run npx --no-install muster doctor after the deployment',
 });
 
 export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>
@@ -269,7 +269,7 @@ const createOtherAccountFinding = (config: Config, account: string): DoctorFindi
   unknown('deployment', {
     what: `Muster is in account ${config.account}, and these credentials are of ${account}`,
     means: 'the deployment, the ledger, the secrets and Slack were not checked',
-    todo: `run npx muster doctor with credentials of account ${config.account} as well`,
+    todo: `run npx --no-install muster doctor with credentials of account ${config.account} as well`,
   });
 
 export function toDeploymentTarget(config: Config, prefix: string): DeploymentTarget {

@@ -70,7 +70,7 @@ export async function runAwsCheck<T>({
     if (isNotFoundError(error)) return [bad(area, { what: `there is no ${resource} in ${region}`, ...adviceIfAbsent })];
     const { isDenied, text } = describeAwsError(error);
     if (!isDenied) {
-      const todo = `check the state of ${region} (status.aws), then run npx muster doctor again`;
+      const todo = `check the state of ${region} (status.aws), then run npx --no-install muster doctor again`;
       return [
         unknown(area, {
           what: `${resource} could not be read in ${region}: ${text}`,

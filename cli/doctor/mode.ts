@@ -5,7 +5,7 @@ import { getMode, isDeletable } from '../../core/base/mode.ts';
 export const formatRaisingNote = (name: string, app: ApplicationConfig): string | undefined =>
   getMode(app) === 'move'
     ? undefined
-    : `${name} has mode: ${getMode(app)}, so Muster cannot move it. Raising the mode cannot wait for an outage: it needs a deployment, and IAM in us-east-1. Until then, keep the scripts of npx muster runbook ${name} at hand`;
+    : `${name} has mode: ${getMode(app)}, so Muster cannot move it. Raising the mode cannot wait for an outage: it needs a deployment, and IAM in us-east-1. Until then, keep the scripts of npx --no-install muster runbook ${name} at hand`;
 
 /** Returns a line for each application that says what its mode lets Muster do. */
 export const listModeLines = ({ applications }: Config): readonly string[] =>

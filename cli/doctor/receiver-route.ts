@@ -16,7 +16,7 @@ export async function checkReceiverRoute(url: string, { prefix, region }: Deploy
     skipped(AREA, {
       what: `not checked: whether ${url} leads to the receiver (${why})`,
       means: 'a missing route shows only in the next self-test',
-      todo: 'run npx muster doctor from a network that reaches it',
+      todo: 'run npx --no-install muster doctor from a network that reaches it',
     });
   try {
     const response = await fetchAndClose(url, {

@@ -40,7 +40,7 @@ export async function checkHomeRunbooks(
     },
     adviceIfAbsent: {
       means,
-      todo: `${formatDeployCommand(`Home-${home}`)}, or keep what npx muster runbook writes outside ${region}`,
+      todo: `${formatDeployCommand(`Home-${home}`)}, or keep what npx --no-install muster runbook writes outside ${region}`,
     },
   });
   return findings.map((finding) => (finding.status === 'ok' ? finding : { ...finding, status: 'warn' }));

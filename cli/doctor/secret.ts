@@ -26,7 +26,7 @@ export async function checkSecrets(
   const createAppHint =
     receiverUrl === undefined
       ? ''
-      : `make the app from what this prints: npx muster manifest --url ${receiverUrl} ; then `;
+      : `make the app from what this prints: npx --no-install muster manifest --url ${receiverUrl} ; then `;
   const results = await Promise.all(SLACK_SECRET_KINDS.map((secret) => checkSecret(deployment, secret, createAppHint)));
   const [, botTokenResult] = results;
   const isTokenReadDenied = botTokenResult?.findings.some(({ status }) => status === 'skipped') === true;
@@ -56,7 +56,7 @@ async function checkSecret(deployment: DeploymentTarget, kind: SlackSecretKind, 
     action: 'secretsmanager:GetSecretValue',
     read: () => readSecret(deployment, kind),
     evaluate: ({ SecretString = '' }) => {
-      const setupCommand = `npx muster setup${isPlaceholderSecret(SecretString.trim()) ? '' : ' --secrets'}`;
+      const setupCommand = `npx --no-install muster setup${isPlaceholderSecret(SecretString.trim()) ? '' : ' --secrets'}`;
       const problem = findSecretProblem(
         kind,
         SecretString,
@@ -74,7 +74,7 @@ async function checkSecret(deployment: DeploymentTarget, kind: SlackSecretKind, 
 
 /** Advises against granting access: the signing secret can forge any approval, and the bot token posts as Muster. */
 const READ_DENIED_HINT =
-  'nothing: a read-only role or a pipeline must not read it. The person who stores it runs npx muster doctor';
+  'nothing: a read-only role or a pipeline must not read it. The person who stores it runs npx --no-install muster doctor';
 
 export const SECRET_LABELS = { signing: 'a signing secret', botToken: 'a bot token' } as const;
 const PASTE_HINTS = { signing: 'its 32 characters', botToken: 'it, xoxb-...' } as const;
@@ -89,7 +89,7 @@ export const isPlaceholderSecret = (value: string): boolean => /^[0-9A-Za-z]{40}
 /** Recognizes the access and refresh tokens of a Slack app with token rotation, which cannot be turned off again. */
 export const isRotatingToken = (value: string): boolean => /^xoxe(-|\.xoxb-)/.test(value);
 export const ROTATING_TOKEN_TEXT =
-  'Muster does not refresh tokens, so it needs a Slack app without token rotation. Create a new app from npx muster manifest';
+  'Muster does not refresh tokens, so it needs a Slack app without token rotation. Create a new app from npx --no-install muster manifest';
 
 export function findSecretProblem(kind: SlackSecretKind, text: string, todo: string): DoctorProblem | undefined {
   const value = text.trim();

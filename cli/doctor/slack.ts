@@ -26,7 +26,7 @@ export async function checkSlack(config: Config, call: SlackCall): Promise<reado
       unknown(AREA, {
         what: error.message,
         means: consequence,
-        todo: 'check slack-status.com, then run npx muster doctor again',
+        todo: 'check slack-status.com, then run npx --no-install muster doctor again',
         ...findAccessProblem(error),
       }),
     ];
@@ -36,7 +36,8 @@ export async function checkSlack(config: Config, call: SlackCall): Promise<reado
 async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly DoctorFinding[]> {
   const authTest = await call('auth.test');
   if (!authTest.ok) {
-    const todo = "copy the bot token again ('OAuth & Permissions'), and store it: npx muster setup --secrets";
+    const todo =
+      "copy the bot token again ('OAuth & Permissions'), and store it: npx --no-install muster setup --secrets";
     return [
       bad(AREA, { what: `Slack refuses the bot token: ${authTest.error}`, means: 'Muster cannot post to Slack', todo }),
     ];
@@ -71,7 +72,7 @@ export const checkSlackIdPlaceholders = (
         means: key.startsWith('people.')
           ? 'Muster does not know this person in Slack'
           : 'Muster does not work in Slack',
-        todo: `run npx muster setup. By hand: write ${slackIdsByKey[key] ?? 'the id'} there, then ${formatDeployCommand()}`,
+        todo: `run npx --no-install muster setup. By hand: write ${slackIdsByKey[key] ?? 'the id'} there, then ${formatDeployCommand()}`,
       }),
     );
 
@@ -105,7 +106,7 @@ function checkEventScopes(authTest: SlackApiResponse): readonly DoctorFinding[] 
     warn(AREA, {
       what: `the app has an older manifest: it lacks the scopes ${missingScopes.join(', ')}, and probably the Home tab and its events`,
       means: 'commands and buttons work, but there is no Home tab, and mentions and direct messages get no answer',
-      todo: "paste the output of npx muster manifest --url URL at api.slack.com/apps, 'App Manifest', and reinstall the app. URL is the one that is there now",
+      todo: "paste the output of npx --no-install muster manifest --url URL at api.slack.com/apps, 'App Manifest', and reinstall the app. URL is the one that is there now",
     }),
   ];
 }

@@ -19,12 +19,12 @@ export async function requestTestPage(connect: () => Promise<MusterConnection>):
     const isSent = result.outcome === 'sent' || result.outcome === 'sent-stays-open';
     return createDoctorReport(
       [judgeTestPage(result), ...(isSent ? await checkPagedTopic(result.topicArn) : [])],
-      'check that the phone on call rings. If it does not, run npx muster doctor, and check the integration in your paging service',
+      'check that the phone on call rings. If it does not, run npx --no-install muster doctor, and check the integration in your paging service',
       isSent ? ['whether a phone rings'] : [],
     );
   } catch (error) {
     if (!(error instanceof RemoteCommandError)) throw error;
-    const todo = 'do what it says, then run npx muster doctor --page again';
+    const todo = 'do what it says, then run npx --no-install muster doctor --page again';
     return createDoctorReport([unknown(AREA, { what: error.message, means: 'paging was not tested', todo })], '');
   }
 }

@@ -14,7 +14,7 @@ const USAGE = `usage: muster drift DIR [--app NAME] [--active REGION] [--config 
 
   Looks for the variables of infrastructureCode (muster.yaml) in a checkout: *.tfvars, *.tfvars.json, the defaults in *.tf
   and the context in cdk.json. Prints a patch that corrects them for the region where the application is active now. It
-  changes no file: 'npx muster drift DIR | git apply' does.
+  changes no file: 'npx --no-install muster drift DIR | git apply' does.
 
   DIR              a checkout of the infrastructure code
   --app NAME       only this application

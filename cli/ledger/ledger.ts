@@ -95,7 +95,7 @@ async function exportAndReport(sinceTime: string, readLocation: () => Promise<Le
     console.error(
       `${eventCount === 0 ? 'No events' : formatCount(eventCount, 'event')} of ${location.region}${sinceText}.`,
     );
-    if (faults.length > 0) console.error('NOT ALL OF IT IS AN EVENT. Run `npx muster ledger verify`.');
+    if (faults.length > 0) console.error('NOT ALL OF IT IS AN EVENT. Run `npx --no-install muster ledger verify`.');
     return faults.length === 0 ? 0 : 1;
   } catch (error) {
     console.error(`NOT EXPORTED, or not all of it. ${formatReadFailure(error, location)}`);

@@ -29,7 +29,7 @@ export class SetupError extends Error {
   }
 }
 
-export const RUN_AGAIN_HINT = 'then run npx muster setup again';
+export const RUN_AGAIN_HINT = 'then run npx --no-install muster setup again';
 
 export const FAILED_DEPLOYMENT_GUIDE = 'docs/reference/deployment.md#if-the-first-deployment-fails';
 

@@ -54,7 +54,7 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
       newValues[secret] = await readNewSecret(context, secret, envValue);
     else if (findSecretProblem(secret, storedValues[secret], '') !== undefined)
       throw new SetupError(
-        `${name} does not hold ${SECRET_LABELS[secret]}: replace it with npx muster setup --secrets`,
+        `${name} does not hold ${SECRET_LABELS[secret]}: replace it with npx --no-install muster setup --secrets`,
       );
     else if (envValue !== undefined && envValue !== storedValues[secret])
       console.log(`${SECRET_ENV_VARIABLES[secret]} differs from ${name}, which stays as it is: --secrets replaces it.`);
@@ -84,7 +84,8 @@ async function readStoredSecret({ target }: SetupContext, secret: SlackSecretKin
 
 async function printCreateAppLink({ config, target }: SetupContext): Promise<void> {
   const url = await readSlackRequestUrl(target);
-  if (url === undefined) throw new SetupError("Slack's request URL cannot be read: npx muster doctor says why");
+  if (url === undefined)
+    throw new SetupError("Slack's request URL cannot be read: npx --no-install muster doctor says why");
   const manifest = buildManifest({ url, command: config.slack.command ?? DEFAULT_SLASH_COMMAND, name: 'Muster' });
   console.log('\nOpen this link, create the Slack app, and press "Install to Workspace":\n');
   console.log(`https://api.slack.com/apps?new_app=1&manifest_json=${encodeURIComponent(JSON.stringify(manifest))}\n`);
@@ -124,7 +125,7 @@ function requireSecretFormat(secret: SlackSecretKind, text: string, source: stri
 async function verifyBotToken({ config, configFile }: SetupContext, token: string): Promise<InstalledSlackApp> {
   const callSlack = createSlackCaller(token);
   const authTest = await callSlack('auth.test');
-  const replaceHint = `give ${SECRET_LOCATIONS.botToken} to npx muster setup --secrets`;
+  const replaceHint = `give ${SECRET_LOCATIONS.botToken} to npx --no-install muster setup --secrets`;
   if (!authTest.ok) throw new SetupError(`Slack refuses the bot token (${authTest.error}): ${replaceHint}`);
   const missingScopesText = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope)).join(', ');
   if (missingScopesText !== '')
@@ -141,7 +142,7 @@ async function verifyBotToken({ config, configFile }: SetupContext, token: strin
     const configuredId = config.slack[key];
     if (id !== undefined && !isPlaceholderSlackId(configuredId) && configuredId !== id)
       throw new SetupError(
-        `the bot token is of the ${noun} ${id}, and ${configFile} names ${configuredId}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
+        `the bot token is of the ${noun} ${id}, and ${configFile} names ${configuredId}: correct slack.${key}, or give the right token to npx --no-install muster setup --secrets`,
       );
   }
   return { callSlack, teamId, appId, organisationId: getOrganisationId(authTest.body) };

@@ -58,7 +58,7 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   );
   const testEnd = (await waitForTestEnd((id) => id !== previousTest?.id))?.ended;
   if (testEnd?.outcome === 'succeeded') return;
-  const fix = 'fix what npx muster doctor finds, or wait 30 seconds if a secret is new';
+  const fix = 'fix what npx --no-install muster doctor finds, or wait 30 seconds if a secret is new';
   throw new SetupError(`the self-test failed (${testEnd?.why}): ${fix}, ${RUN_AGAIN_HINT}`);
 }
 

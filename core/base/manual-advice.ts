@@ -21,7 +21,7 @@ export function withManualAdvice<T>(advice: T, application: string, app: HasMode
         const kind = quotedKind ?? plainKind;
         const quote = quotedKind === undefined ? '' : '`';
         const isSentenceStart = /^[A-Z]/.test(match) || text.slice(0, offset).endsWith('. ');
-        const phrase = `${verb === undefined ? '' : 'do '}${/^[aeiou]/.test(kind) ? 'an' : 'a'} ${kind} by hand (${quote}npx muster runbook ${application}${quote})`;
+        const phrase = `${verb === undefined ? '' : 'do '}${/^[aeiou]/.test(kind) ? 'an' : 'a'} ${kind} by hand (${quote}npx --no-install muster runbook ${application}${quote})`;
         return isSentenceStart ? phrase.replace(/^./, (letter) => letter.toUpperCase()) : phrase;
       },
     ),
@@ -30,7 +30,7 @@ export function withManualAdvice<T>(advice: T, application: string, app: HasMode
 
 /** The hint about moving by hand, for a view that shows several applications. */
 export const MANUAL_MOVE_LINE =
-  'Muster cannot move an application with `mode: observe` or `drill`. To move one by hand: `npx muster runbook NAME`.';
+  'Muster cannot move an application with `mode: observe` or `drill`. To move one by hand: `npx --no-install muster runbook NAME`.';
 
 /** Returns the opening line of the runbook's section about a stale database. */
 export const formatCanWait = (application: string, app: HasMode): string =>

@@ -19,7 +19,7 @@ const findGroupWarnings = ({ groups = {}, applications }: Config): KeyProblem[] 
       wave.flatMap((name, index) => {
         const mode = getMode(applications[name]);
         if (mode === 'move') return [];
-        const fix = `${name} has \`mode: ${mode}\`, so a promote of the group ${group} leaves it out. Write \`mode: move\` for it, or plan to move it by hand: npx muster runbook ${name}`;
+        const fix = `${name} has \`mode: ${mode}\`, so a promote of the group ${group} leaves it out. Write \`mode: move\` for it, or plan to move it by hand: npx --no-install muster runbook ${name}`;
         return [{ path: ['groups', group, waveIndex, index], value: name, fix }];
       }),
     ),

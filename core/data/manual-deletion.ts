@@ -47,7 +47,7 @@ export function checkMayDelete(
 function findDeletionRisk(app: ApplicationConfig, facts: DeletionFacts): string | undefined {
   const { application, traffic } = facts;
   if (findNewestData(app, facts).holder !== 'standby')
-    return `Muster has no proof that ${app.standby} has the newest data. Compare both databases, and delete the stale one as \`npx muster runbook ${application}\` says`;
+    return `Muster has no proof that ${app.standby} has the newest data. Compare both databases, and delete the stale one as \`npx --no-install muster runbook ${application}\` says`;
   const { standby: writer } = getDatabasesBySide(facts);
   if (!writer.known || !['available', 'backing-up'].includes(writer.value.status) || isHeadless(writer.value))
     return `the database in ${app.standby} is not available, and would be the only one. Wait, or repair it`;

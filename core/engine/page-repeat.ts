@@ -8,4 +8,4 @@ export const isPageRepeatDue = (pagedAt: string, now_ms: number): boolean =>
   secondsSince(pagedAt, now_ms) >= (PAGE_REPEAT_MINUTES - 1) * 60;
 
 export const formatLockCommands = (application: string): string =>
-  `/dr lock ${application} REASON in Slack, or npx muster lock ${application} REASON in a terminal`;
+  `/dr lock ${application} REASON in Slack, or npx --no-install muster lock ${application} REASON in a terminal`;

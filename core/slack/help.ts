@@ -40,7 +40,7 @@ export function formatHelp(topic: string | undefined, application = 'shop', grou
       ? []
       : [`A group moves together: \`/dr status ${group}\`, \`/dr promote ${group}\`.`]),
     `Also: ${otherCommands.join(', ')}. \`/dr help ${mayMove(app) ? 'promote' : 'plan'}\` explains one.`,
-    'If Slack is down, use a terminal: `npx muster status`.',
+    'If Slack is down, use a terminal: `npx --no-install muster status`.',
   ].join('\n');
 }
 

@@ -1,5 +1,5 @@
 # ECS behind a load balancer, with an Aurora global database.
-# Try it: npx muster rehearse --config aurora.yaml
+# Try it: npx --no-install muster rehearse --config aurora.yaml
 version: 1
 slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
 people:

@@ -1,5 +1,5 @@
 # Both regions serve users, by latency records. The database's writer is at home.
-# Try it: npx muster rehearse take-out --config both.yaml
+# Try it: npx --no-install muster rehearse take-out --config both.yaml
 version: 1
 slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
 people:

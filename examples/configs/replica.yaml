@@ -1,5 +1,5 @@
 # ECS behind a load balancer, with an RDS instance and its read replica in another region.
-# Try it: npx muster rehearse --config replica.yaml
+# Try it: npx --no-install muster rehearse --config replica.yaml
 version: 1
 slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
 people:

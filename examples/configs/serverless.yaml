@@ -1,5 +1,5 @@
 # API Gateway, Lambda and a DynamoDB global table. Muster moves the users, and starts and stops nothing.
-# Try it: npx muster rehearse --config serverless.yaml
+# Try it: npx --no-install muster rehearse --config serverless.yaml
 version: 1
 slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
 people:

@@ -24,7 +24,7 @@ export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget
     new CfnUrl(scope, 'ApiUrl', { targetFunctionArn: apiFunction.functionArn, authType: 'AWS_IAM' }).attrFunctionUrl;
   new CfnOutput(scope, 'CommandLineUrl', {
     value: url,
-    description: 'npx muster status and the like find it by themselves',
+    description: 'npx --no-install muster status and the like find it by themselves',
   });
   const policy = createManagedPolicy(
     scope,

@@ -1,5 +1,5 @@
 # Deploys the stacks of this package that belong into one region and account, with their functions' code and state machines.
-# Written by `npx muster package`: change muster.yaml, not this file.
+# Written by `muster package`: change muster.yaml, not this file.
 
 terraform {
   required_version = ">= 1.5"

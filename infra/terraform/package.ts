@@ -13,8 +13,8 @@ import { createZip } from './zip.ts';
 const BUCKET_PARAMETER = 'CodeBucket';
 
 const GENERATED_FOLDERS = ['templates', 'code'];
-/** The header in main.tf that marks a generated package. Never change it, or older packages are not recognized. */
-const PACKAGE_MARK = '# Written by `npx muster package`';
+/** The header in main.tf that marks a generated package. Up to version 0.5.0, its command began with `npx`. */
+const PACKAGE_MARK = /# Written by `(npx )?muster package`/;
 
 /** One entry of stacks.json, from which main.tf or a script deploys the stack. */
 export interface PackagedStack {
@@ -32,7 +32,7 @@ export interface PackagedStack {
 /** Returns the paths that `writeDeploymentPackage` would replace, unless they belong to an earlier package. */
 export function listConflictingPaths(packageFolder: string): readonly string[] {
   const moduleFile = join(packageFolder, 'main.tf');
-  if (existsSync(moduleFile) && readFileSync(moduleFile, 'utf8').includes(PACKAGE_MARK)) return [];
+  if (existsSync(moduleFile) && PACKAGE_MARK.test(readFileSync(moduleFile, 'utf8'))) return [];
   return [...GENERATED_FOLDERS, 'main.tf', 'stacks.json']
     .map((name) => join(packageFolder, name))
     .filter((path) => existsSync(path));

@@ -20,7 +20,7 @@ const FIX_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   restricted_action_non_threadable_channel: NO_THREADS_FIX,
   restricted_action_thread_locked: NO_THREADS_FIX,
   ekm_access_denied: `its encryption key is revoked: ask a Slack administrator to restore it, or ${OTHER_CHANNEL_FIX}`,
-  missing_scope: 'the bot token lacks a scope: `npx muster doctor` names it; add it and reinstall the app',
+  missing_scope: 'the bot token lacks a scope: `npx --no-install muster doctor` names it; add it and reinstall the app',
   ...Object.fromEntries(TOKEN_ERROR_CODES.map((code) => [code, TOKEN_FIX])),
 };
 

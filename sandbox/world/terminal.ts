@@ -46,7 +46,7 @@ export class TerminalUser {
     };
   }
 
-  /** Runs a command. `text` is the part after `npx muster`. */
+  /** Runs a command. `text` is the part after `muster`. */
   async type(
     text: string,
     { answers = {}, json = false, watch = false, reads_ms = READS_MS }: Typed = {},

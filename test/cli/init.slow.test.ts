@@ -39,7 +39,7 @@ describe('non-interactive init', () => {
   test('init writes a complete configuration that passes doctor except for the Slack app', async () => {
     const said = await cli.muster(['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'muster.yaml']);
     expect(said).toMatchObject({ status: 0 });
-    expect(said.out).toContain('npx muster setup fills them in');
+    expect(said.out).toContain('npx --no-install muster setup fills them in');
     expect(said.out).toContain('No one is paged yet');
     expect(said.out).toMatch(/Confirm the \d+ guesses marked CHECK/);
     const config = await written('muster.yaml');
@@ -141,7 +141,7 @@ describe('init without Slack ids', () => {
     ];
     for (const [flags, lines, status] of [
       [[], keys.map((key) => `  ✗ ${key} is still the placeholder`), 1],
-      [['--before-deploy'], ['  ! Slack is not connected yet: npx muster setup does that'], 0],
+      [['--before-deploy'], ['  ! Slack is not connected yet: npx --no-install muster setup does that'], 0],
     ] as const) {
       const doctor = await cli.muster(['doctor', '--config', 'open.yaml', ...flags]);
       expect(doctor.out.match(/^ {2}. (\S+ is still the placeholder|Slack is not connected.*)$/gm)).toEqual(lines);
@@ -257,7 +257,7 @@ describe('interactive init', () => {
     const out = join(cli.folder, 'left.yaml');
     const left = await answered([...REGIONS, '--out', out], ['https://app.slack.com/client/T0MUSTER1/C0INCIDENT']);
     expect(left.status).toBe(130);
-    expect(left.errors).toMatch(/npx muster init --home us-east-1 .* --team '?https:\S+C0INCIDENT/);
+    expect(left.errors).toMatch(/npx --no-install muster init --home us-east-1 .* --team '?https:\S+C0INCIDENT/);
     expect(left.asked).toContain('Slack app id');
     expect(left.asked).not.toContain('Slack channel id');
     await expect(readFile(out)).rejects.toThrow('ENOENT');

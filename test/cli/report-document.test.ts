@@ -102,7 +102,7 @@ test('a report from before ledger version 5 prints the restore commands, and its
   responder.setResult({ data, text: '', appendix: buildLostRowsAppendix(data, promote) });
   answer = responder.toCliResponse(null);
   await ask('--markdown');
-  expect(out.at(-1)).toMatch(/## Find the lost rows.*npx muster lost-rows /s);
+  expect(out.at(-1)).toMatch(/## Find the lost rows.*npx --no-install muster lost-rows /s);
   await ask('--json');
   expect(out.at(-1)).toBe(JSON.stringify(data));
   expect(data).not.toHaveProperty('lostRows');

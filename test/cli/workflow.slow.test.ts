@@ -30,7 +30,7 @@ const ofWorkflow = Object.values(workflow.jobs).flatMap(({ steps }) => steps.fla
 const ofShells = PAGES.flatMap((path) => blocksOf(pageOf(path), 'sh')).flatMap((block) => block.split('\n'));
 const typed = [...new Set([...ofWorkflow, ...ofShells].map((line) => line.replace(/\s+#.*$/, '').trim()))];
 /** The others install, deploy to AWS, or end only when a person ends them. */
-const HERE = /^npx (muster (rehearse|doctor|package|runbook)|cdk synth)\b/;
+const HERE = /^npx (--no-install muster (rehearse|doctor|package|runbook)|cdk synth)\b/;
 
 let cli: CliWorld;
 let team: Team;
@@ -90,7 +90,9 @@ test('no link or anchor is dead in the installed package', () => {
 
 test('muster audit finds an application without a muster.yaml, using only read calls', async () => {
   const before = cli.world.calls.length;
-  const { status, said } = await type('npx muster audit --home us-east-1 --standby us-west-2 --html audit.html');
+  const { status, said } = await type(
+    'npx --no-install muster audit --home us-east-1 --standby us-west-2 --html audit.html',
+  );
   // With AWS_ENDPOINT_URL, it asks no health endpoint.
   expect({ status, said }).toMatchObject({ status: 1, said: expect.stringContaining('shop: UNKNOWN') });
   expect(readFileSync(join(team.folder, 'audit.html'), 'utf8')).toContain('shop-usw2');
@@ -161,7 +163,7 @@ test('muster audit --demo runs without using the user’s AWS profile or endpoin
   );
   const before = cli.world.calls.length;
   const { status, said } = await type(
-    `HOME=$PWD/user AWS_PROFILE=own AWS_ENDPOINT_URL_RDS=${endpoint} npx muster audit --demo --json >demo.json`,
+    `HOME=$PWD/user AWS_PROFILE=own AWS_ENDPOINT_URL_RDS=${endpoint} npx --no-install muster audit --demo --json >demo.json`,
   );
   expect({ status, said }).toMatchObject({ status: 0 });
   const { applications }: Audit = JSON.parse(readFileSync(join(team.folder, 'demo.json'), 'utf8'));
@@ -181,7 +183,7 @@ test('muster audit --demo runs without using the user’s AWS profile or endpoin
 test('muster init writes muster.yaml and cdk.json', async () => {
   const answers =
     "--home us-east-1 --standby us-west-2 --team T0EXAMPLE --channel C0EXAMPLE --approver 'Ana:U0ANA' --approver 'Bo:U0BO'";
-  const { said } = await type(`npx muster init ${answers}`);
+  const { said } = await type(`npx --no-install muster init ${answers}`);
   expect(said).toContain('cdk.json is written too');
   expect(JSON.parse(readFileSync(join(team.folder, 'cdk.json'), 'utf8'))).toEqual({
     app: 'npx --no-install muster app',

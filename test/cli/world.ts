@@ -35,7 +35,7 @@ export interface CliWorld {
   ahead_ms: number;
   /** Variables that connect an SDK client, or the command line, to the world. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** `muster <args>`, as `npx muster` runs it, against the world. */
+  /** `muster <args>`, as `npx --no-install muster` runs it, against the world. */
   muster(args: readonly string[], environment?: NodeJS.ProcessEnv): Promise<Said>;
   close(): Promise<void>;
 }

@@ -37,6 +37,24 @@ test('each CDK command of the manual begins with npx, and names its stack', () =
   expect(commands.filter((command) => !RUNNABLE_CDK_PATTERN.test(command))).toEqual([]);
 });
 
+// Where Muster is not installed, npx would download the registry's package of that name, which is not this project.
+// In a pipeline, it would not even ask. The packages cdk and vitest belong to the makers of these commands.
+test('no text advises an npx command that can download a stranger’s package', () => {
+  const paths = globSync(
+    ['*.{md,json,yaml}', '{docs,examples,infra,sandbox,simulator,.github}/**/*.{md,yaml,yml,tf,html,sh}'],
+    { cwd: ROOT },
+  );
+  const files = [
+    ...paths.map((path) => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })),
+    ...sources().filter(({ path }) => !isTest(path)),
+  ];
+  const pattern = /\bnpx\s+(?!--no-install |cdk\b|vitest )[\w$@-]\S*/g;
+  expect(paths).toContain('examples/deploy-application.yaml');
+  expect(files.flatMap(({ path, text }) => (text.match(pattern) ?? []).map((found) => `${path}: ${found}`))).toEqual(
+    [],
+  );
+});
+
 // FilterLogEvents begins with the oldest events, and --limit stops after one page, which may be empty (API reference).
 test('each search of a log shows recent lines, on macOS and on Linux', () => {
   const commands = findInManual(/aws logs (filter-log-events|tail) [^`|\n]*/g);

@@ -65,7 +65,7 @@ export function signedBySlack(body: string, at_s = Math.floor(Date.now() / 1000)
 
 type Api = (event: object) => Promise<{ readonly statusCode: number; readonly body: string }>;
 
-/** A person uses `npx muster` with these keys. `sent` keeps the requests. */
+/** A person uses `muster` with these keys. `sent` keeps the requests. */
 export async function typed(api: Api, keys: Keys, id: string, text: string, answers: Record<string, string> = {}) {
   const { arn: userArn, ...credentials } = keys[id] ?? { arn: '', accessKeyId: id, secretAccessKey: '' };
   const [lines, sent]: [string[], string[]] = [[], []];

@@ -79,7 +79,7 @@ test('the to-do items of a promote and its failback stay in the status until dis
   expect(read['readiness']).not.toContain('is disabled');
   expect(read['failback']).toMatch(/rows that the promote lost, from the snapshot `muster-rescue-shop-use1-/);
   for (const dialog of ['details', 'recovery', 'outdated']) {
-    expect(read[dialog]?.match(/npx muster report promote-\S+ --markdown/g)).toHaveLength(1);
+    expect(read[dialog]?.match(/npx --no-install muster report promote-\S+ --markdown/g)).toHaveLength(1);
     expect(read[dialog]).not.toContain('aws rds restore-');
   }
   expect(read['outdated']).toContain('shop has moved again since');

@@ -78,9 +78,9 @@ describe('muster rehearse with a custom muster.yaml', () => {
     expect(said.mock.calls.join('\n')).toContain('all of eu-west-1 stops answering, and wiki moves to eu-central-1');
     expect(refused.mock.calls.map(String)).toEqual([
       "muster rehearse: there is no scenario 'home-region-lots' here; did you mean 'home-region-lost'?; --list names them",
-      "'npx muster rehearse --help' shows its options.",
+      "'npx --no-install muster rehearse --help' shows its options.",
       `muster rehearse: there is no ${file}.old`,
-      "'npx muster init' writes one, and --config names another.",
+      "'npx --no-install muster init' writes one, and --config names another.",
     ]);
     vi.restoreAllMocks();
   });
@@ -91,7 +91,7 @@ describe('muster rehearse with a custom muster.yaml', () => {
       const refused = vi.spyOn(console, 'error').mockImplementation(() => undefined);
       expect(await rehearseCommand(['--scenario', name, '--config', file])).toBe(2);
       expect(refused.mock.calls.join()).toContain(
-        `npx muster rehearse promote --scenario ${name} --config muster.yaml`,
+        `npx --no-install muster rehearse promote --scenario ${name} --config muster.yaml`,
       );
       refused.mockRestore();
     },

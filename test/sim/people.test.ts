@@ -117,7 +117,7 @@ test('a promote with a forged approval stops before the database failover', asyn
   expect(operation?.noReturn).toBeUndefined();
   const thread = result.channel.map((message) => message.text).join('\n');
   expect(thread).toMatch(/vote#\S+/);
-  expect(thread).toContain(`npx muster ledger verify ${operation?.id}`);
+  expect(thread).toContain(`npx --no-install muster ledger verify ${operation?.id}`);
 });
 
 test('a home region that recovers after a promote is scaled to zero', async () => {

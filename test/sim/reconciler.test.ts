@@ -167,7 +167,7 @@ describe('slack.approverGroup', () => {
     const pending = await askedFor(stage);
     expect(stage.world.operation(pending.operation)?.request.notCountedReason).toEqual(expect.any(String));
     const bo = await approveBy(pending, BO);
-    expect(JSON.stringify(bo)).toMatch(/slack\.approverGroup.*npx muster/);
+    expect(JSON.stringify(bo)).toMatch(/slack\.approverGroup.*npx --no-install muster/);
     expect(stage.world.operation(pending.operation)?.rounds[0]?.votes).toEqual([]);
   });
 });

@@ -55,8 +55,9 @@ export function parseYamlFile(text: string): Result<YamlFile, readonly ConfigPro
   if (aliasProblems.length > 0) return { ok: false, failure: aliasProblems };
   try {
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
-    if (value === null) return toFailure(undefined, "the file is empty: 'npx muster init' writes one");
-    if (!isMapping(value)) return toFailure(undefined, "write a mapping of keys, as 'npx muster init' does");
+    if (value === null) return toFailure(undefined, "the file is empty: 'npx --no-install muster init' writes one");
+    if (!isMapping(value))
+      return toFailure(undefined, "write a mapping of keys, as 'npx --no-install muster init' does");
     if (isNestedTooDeep(value)) return toFailure(undefined, TOO_DEEP_FIX);
     const file: YamlFile = {
       value,

@@ -39,7 +39,7 @@ export const formatUnattendedPage = (
   text: [
     formatPlainSummary(operation, config, now),
     `To answer in Slack: ${formatChannelUrl(config)}`,
-    `Without Slack, in a terminal: npx muster watch ${operation.id}`,
+    `Without Slack, in a terminal: npx --no-install muster watch ${operation.id}`,
     'You are paged because Muster approved this promote by itself, and cannot go on without people.',
   ].join('\n'),
 });

@@ -77,7 +77,7 @@ function formatApplicationCost(
   now: string,
 ): string {
   if (outage === null || perHour === null)
-    return `*${application}:* what an outage costs is not known. Write \`cost\` into its part of muster.yaml, or reckon with \`npx muster cost --help\`.`;
+    return `*${application}:* what an outage costs is not known. Write \`cost\` into its part of muster.yaml, or reckon with \`npx --no-install muster cost --help\`.`;
   if (ongoingOutage !== null) {
     const lostSoFarText = `*${application}: about ${formatMoney(ongoingOutage.soFar)} lost so far*, in ${formatDuration(getElapsed_s(ongoingOutage.since, now))} since ${formatSlackDateTime(ongoingOutage.since)}; ${formatMoney(perHour)} with each further hour.`;
     return `${lostSoFarText} ${formatModeLine(application, app) ?? formatPromoteOrWaitAdvice(ongoingOutage.move_s, perHour)}`;

@@ -76,7 +76,11 @@ export function renderDetailsModal(view: DetailsView): ModalView {
 const renderLostRows = ({ operation, promote = operation }: DetailsView): readonly Block[] =>
   listLostRowsInstructions(promote).length === 0
     ? []
-    : [section(`*${LOST_ROWS_TITLE}:* \`npx muster report ${promote.id} --markdown\` prints the commands.`)];
+    : [
+        section(
+          `*${LOST_ROWS_TITLE}:* \`npx --no-install muster report ${promote.id} --markdown\` prints the commands.`,
+        ),
+      ];
 
 const CHECK_SIGNS = { pass: '✓', warn: '⚠', fail: '✗', 'not-measured': '?' } as const;
 
@@ -168,7 +172,7 @@ const MAX_CODE_BLOCKS = 8;
 function renderCommands(commands: readonly string[]): readonly Block[] {
   const texts = packLines(commands.map(escapeEntities), SLACK_LIMITS.section - 10);
   return texts.length > MAX_CODE_BLOCKS
-    ? [section('The commands do not fit here. `npx muster runbook` writes them.')]
+    ? [section('The commands do not fit here. `npx --no-install muster runbook` writes them.')]
     : texts.map((text) => section(`\`\`\`${text}\`\`\``));
 }
 

@@ -8,7 +8,7 @@ import { toOverviewFacts } from '../home-tab/move-facts.ts';
 import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
 import { renderOpenButton } from '../status/buttons.ts';
 
-/** An application of a group, as `npx muster failback GROUP --json` prints it. */
+/** An application of a group, as `muster failback GROUP --json` prints it. */
 interface FailbackEntry {
   readonly application: string;
   readonly wave: number;

@@ -47,7 +47,7 @@ export interface PastOperation {
   readonly refused: readonly ReportedVote[];
 }
 
-/** The answer of `npx muster history --json`. */
+/** The answer of `muster history --json`. */
 export interface HistoryData {
   /** The application whose history this is. Null if the list covers all applications. */
   readonly application: string | null;

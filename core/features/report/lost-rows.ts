@@ -83,5 +83,5 @@ const listCompareCommands = ({ base, old }: RestoredCopies, operationId: string)
   `base=$(${base.addressCommand})`,
   `old=$(${old.addressCommand})`,
   'export PGPASSWORD',
-  `npx muster lost-rows --old "postgresql://$user@$old/$database" --base "postgresql://$user@$base/$database" --live "postgresql://$user@$live/$database" --out "lost-rows-${operationId}-$PGDATABASE.jsonl"`,
+  `npx --no-install muster lost-rows --old "postgresql://$user@$old/$database" --base "postgresql://$user@$base/$database" --live "postgresql://$user@$live/$database" --out "lost-rows-${operationId}-$PGDATABASE.jsonl"`,
 ];

@@ -38,7 +38,7 @@ export function renderRunbookPage(appName: string, app: ApplicationConfig): stri
   return `${[
     `# ${appName}: moving it without Muster`,
     `From ${home} to ${standby}, and back. ${mayMove(app) ? 'For when Muster does not answer:' : 'To move it,'} ${formatNeededPrograms(app)} are enough.
-${mayMove(app) ? `Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx muster promote ${appName}\`.` : `Muster cannot move it (\`mode: ${app.mode}\`), and stops nothing in the region that you leave. \`/dr plan ${appName}\` shows the possible loss.`}`,
+${mayMove(app) ? `Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx --no-install muster promote ${appName}\`.` : `Muster cannot move it (\`mode: ${app.mode}\`), and stops nothing in the region that you leave. \`/dr plan ${appName}\` shows the possible loss.`}`,
     '## Act',
     `1. **Two people.** One reads aloud, one types. Say in the call that you work by hand.
 2. **Whose credentials are these?** ${app.account === undefined ? 'You need those of the account that the application lives in.' : `You need those of the account ${app.account.id}.`}`,

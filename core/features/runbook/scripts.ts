@@ -137,7 +137,7 @@ function renderHeader(app: ApplicationConfig, fileName: string, purpose: string,
   return `#!/usr/bin/env bash
 # ${purpose}, without Muster: ${formatNeededPrograms(app)} are enough.
 # Run it as often as you like: it looks first, does only what remains, and asks before what cannot be undone.
-# Written by 'npx muster runbook' from muster.yaml: change that, not this.
+# Written by 'npx --no-install muster runbook' from muster.yaml: change that, not this.
 # It starts the counts of muster.yaml, and does not follow the load: raise them by hand if more was running.
 #
 ${usageLines.join('\n')}

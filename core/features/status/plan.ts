@@ -10,7 +10,7 @@ import type { Plan } from '../../plan/plan.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
 
-/** The answer of `npx muster plan --json`: the plans that people would approve now. */
+/** The answer of `muster plan --json`: the plans that people would approve now. */
 export interface PlanData {
   readonly application: string;
   /** Absent unless muster.yaml sets `mode`. In a mode below `move`, Muster refuses the request even if `refusal` is null. */

@@ -2,7 +2,7 @@ import type { OperationKind } from '../../base/kinds.ts';
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
-/** One line of `npx muster watch --json`. The command prints a line for each update. */
+/** One line of `muster watch --json`. The command prints a line for each update. */
 export interface WatchCommandData {
   readonly operation: {
     readonly id: string;

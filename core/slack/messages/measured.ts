@@ -60,7 +60,7 @@ function formatDatabaseLoss(operation: MeasuredOperation, style: LossStyle): str
   const { data, databaseRpo_s, excessLoss, isUnbounded, rpo_s, rpoHow = '', rpoParts } = operation.ended?.report ?? {};
   const most_s = databaseRpo_s ?? rpo_s;
   if (excessLoss !== undefined) {
-    const command = style === 'plain' ? 'npx muster lost-rows' : '`npx muster lost-rows`';
+    const command = style === 'plain' ? 'npx --no-install muster lost-rows' : '`npx --no-install muster lost-rows`';
     return [
       `probably more than approved, including ${formatExcessLoss(operation.plan.from, excessLoss)}`,
       `The total is ${most_s == null ? 'unknown' : formatUpperBound(most_s)}`,

@@ -36,7 +36,7 @@ export function formatApprovalPage(
   const channelUrl = formatChannelUrl(config);
   const announcement = formatArmedMoveAnnouncement(operation);
   if (announcement !== undefined) {
-    const vetoText = `To prevent it, press Decline in Slack: ${channelUrl}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;
+    const vetoText = `To prevent it, press Decline in Slack: ${channelUrl}\nWithout Slack, in a terminal: npx --no-install muster abort ${operation.id}`;
     return {
       subject: replaceSlackDatesWithUtc(announcement),
       text: `${summary}\n${vetoText}\nWithout an answer, Muster moves it.`,
@@ -47,7 +47,7 @@ export function formatApprovalPage(
     text: [
       summary,
       `To answer in Slack: ${channelUrl}`,
-      `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/on-call/no-slack.md, section "Slack is down")`,
+      `Without Slack, in a terminal: npx --no-install muster approve ${operation.id} (docs/on-call/no-slack.md, section "Slack is down")`,
       `You are paged because ${whyPaged}. Can approve: ${approverNames.join(', ') || 'no one else is configured'}.`,
       ...(round === undefined ? [] : formatApproveAloneHint(operation, round).map((line) => line.replaceAll('`', ''))),
       'Without an answer, nothing moves.',
@@ -66,8 +66,8 @@ function formatSoloApprovalPage(
     subject: `Muster: ${approverName} moves ${application} ALONE`,
     text: [
       `${approverName} approved ${id} alone, because no one else answered: ${reason}`,
-      `To stop it before the point of no return: /dr abort ${application} in Slack, or npx muster abort ${id}`,
-      `To follow it: npx muster watch ${id}`,
+      `To stop it before the point of no return: /dr abort ${application} in Slack, or npx --no-install muster abort ${id}`,
+      `To follow it: npx --no-install muster watch ${id}`,
     ].join('\n'),
   };
 }
@@ -87,7 +87,7 @@ function formatResolvedPage(operation: Operation, config: Config): { readonly su
           : `was ${outcome}${decidedByText}`;
   return {
     subject: `${prefixIfDrill(withPendingPlan(operation).plan, 'Muster')}: ${application} no longer needs your approval`,
-    text: `${id} ${resolution}. To follow it: npx muster watch ${id}`,
+    text: `${id} ${resolution}. To follow it: npx --no-install muster watch ${id}`,
   };
 }
 
@@ -104,7 +104,7 @@ export function formatStallPage(
       replaceSlackDatesWithUtc(`Muster keeps trying. ${describeUsers(operation)?.sentence ?? ''}`),
       ...formatWayBackLines(operation).map((line) => line.replaceAll(/[*`]/g, '')),
       `To answer in Slack: ${formatChannelUrl(config)}`,
-      `Without Slack, in a terminal: npx muster watch ${id}`,
+      `Without Slack, in a terminal: npx --no-install muster watch ${id}`,
     ].join('\n'),
   };
 }
@@ -124,7 +124,7 @@ export function formatWaitingMovePage(
     text: [
       formatPlainSummary(move, config, now),
       `To ${isAsking ? 'answer' : 'follow it'} in Slack: ${formatChannelUrl(config)}`,
-      `Without Slack, in a terminal: npx muster watch ${id}`,
+      `Without Slack, in a terminal: npx --no-install muster watch ${id}`,
       ...(willRepeat ? [repeatLine] : []),
     ].join('\n'),
   };
@@ -135,7 +135,7 @@ export const formatStallOverPage = (
   step: StepId,
 ): { readonly subject: string; readonly text: string } => ({
   subject: `${prefixIfDrill(plan, 'Muster')}: the move of ${application} no longer needs your decision`,
-  text: `"${getStepRules(step).title}" has ended. To see how: npx muster watch ${id}`,
+  text: `"${getStepRules(step).title}" has ended. To see how: npx --no-install muster watch ${id}`,
 });
 
 export function formatGrowingLossPage(
@@ -154,14 +154,14 @@ export function formatGrowingLossPage(
     text: [
       ...lines.map((line) => line.replaceAll(/[*`]/g, '')),
       `To follow it in Slack: ${formatChannelUrl(config)}`,
-      `Without Slack, in a terminal: npx muster watch ${id}`,
+      `Without Slack, in a terminal: npx --no-install muster watch ${id}`,
     ].join('\n'),
   };
 }
 
 export const formatGrowingLossOverPage = (move: Operation): { readonly subject: string; readonly text: string } => ({
   subject: `${prefixIfDrill(move.plan, 'Muster')}: the move of ${move.application} has ended`,
-  text: `${formatLossSentence(move)}. To see what is left to do: npx muster status ${move.application}`,
+  text: `${formatLossSentence(move)}. To see what is left to do: npx --no-install muster status ${move.application}`,
 });
 
 export const PAGE_FORMATTERS = {

@@ -31,7 +31,7 @@ export function renderUndeliveredMessage(request: UndeliveredRequest): Message {
     request.wasHandlerStarted
       ? `Muster failed while it handled this (${quoteText(request.error, 300) || 'no reason given'}). It may have had an effect.`
       : 'Muster never started on it. Nothing was changed.',
-    '*Next:* check `/dr status`, then send it again. Sent twice, it takes effect once. If that fails, use a terminal (`npx muster status`), or work by hand: docs/on-call/no-muster.md, section "Muster itself is dead".',
+    '*Next:* check `/dr status`, then send it again. Sent twice, it takes effect once. If that fails, use a terminal (`npx --no-install muster status`), or work by hand: docs/on-call/no-muster.md, section "Muster itself is dead".',
   ].join(' ');
   return { text: truncateMrkdwn(text, SLACK_LIMITS.text), blocks: [section(text)] };
 }

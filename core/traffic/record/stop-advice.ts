@@ -9,5 +9,5 @@ import { mayMove } from '../../base/mode.ts';
  */
 export function formatStopAdvice(appName: string, app: ApplicationConfig): string | undefined {
   if (app.traffic.strategy !== 'record' || app.home !== ROUTE_53_REGION || servesBoth(app)) return undefined;
-  return `${mayMove(app) ? '' : 'when you write mode: move, '}change traffic.strategy to stop, which moves users while ${ROUTE_53_REGION} is lost: follow docs/start/traffic.md, section "From your live record to the pair", which ends with npx muster adopt-record ${appName}`;
+  return `${mayMove(app) ? '' : 'when you write mode: move, '}change traffic.strategy to stop, which moves users while ${ROUTE_53_REGION} is lost: follow docs/start/traffic.md, section "From your live record to the pair", which ends with npx --no-install muster adopt-record ${appName}`;
 }

@@ -84,8 +84,8 @@ const recordSetsCheck: ReadinessCheck = {
       setupHint: context.isIntendedInStandby
         ? 'correct the pair by hand, and keep PRIMARY unhealthy until the failback (docs/start/traffic.md#the-traffic-strategy-stop)'
         : mayMove(context.app)
-          ? `npx muster adopt-record ${context.appName}, which makes the failover pair`
-          : `use strategy: record for now, make the failover pair yourself (docs/start/traffic.md#the-traffic-strategy-stop), or set mode: move and run npx muster adopt-record ${context.appName}`,
+          ? `npx --no-install muster adopt-record ${context.appName}, which makes the failover pair`
+          : `use strategy: record for now, make the failover pair yourself (docs/start/traffic.md#the-traffic-strategy-stop), or set mode: move and run npx --no-install muster adopt-record ${context.appName}`,
       runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });
   },

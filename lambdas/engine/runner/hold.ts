@@ -26,7 +26,9 @@ export async function applyHold(
       return finishStep(deps, operation, id, 'unconfirmed', withheldReason);
     if (context.state?.pause !== undefined && !isAskingAboutStall(context.state)) return HOLD_WAIT_RESULT;
     const byHand =
-      operation.noReturn === undefined ? 'press Abort' : `finish by hand: npx muster runbook ${operation.application}`;
+      operation.noReturn === undefined
+        ? 'press Abort'
+        : `finish by hand: npx --no-install muster runbook ${operation.application}`;
     const why = `${withheldReason}, so Muster changes nothing more. Deploy the former mode and press Retry, or ${byHand}`;
     return pauseStep(deps, operation, id, why, now_ms);
   }

@@ -17,7 +17,7 @@ import { verifyCaller } from '../../slack/caller.ts';
 const TEST_PAGE: PagerMessage = {
   incidentName: TEST_INCIDENT_NAME,
   subject: 'Muster: this is a test page',
-  text: 'This is a test from npx muster doctor --page. You need to do nothing.',
+  text: 'This is a test from npx --no-install muster doctor --page. You need to do nothing.',
 };
 const TEST_PAGE_RETRY: RetryPolicy = { timeout_ms: 3_000, attempts: 2, isBestEffort: false };
 

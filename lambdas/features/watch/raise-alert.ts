@@ -88,7 +88,7 @@ async function sendPage({ config, name }: WatchTarget, alert: AlertText, since: 
     incidentName: `${alert.name}-${name}-${since}`,
     subject: `Muster: ${alert.headline}`,
     text: withSlashCommand(
-      `${alert.headline}. ${alert.body}\nIn a terminal: npx muster status ${name}`,
+      `${alert.headline}. ${alert.body}\nIn a terminal: npx --no-install muster status ${name}`,
       config.slack.command,
     ),
   });

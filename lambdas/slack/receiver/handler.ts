@@ -170,7 +170,7 @@ function explainBadSignature(request: ReceivedRequest, now_ms: number): string {
     return 'its timestamp is not current. It is probably a replay, and needs no action.';
   return request.claimsToBeSelfTest
     ? 'its signature does not match the self-test’s key. If that key has just changed, run the self-test again in 30 seconds.'
-    : 'its signature does not match. If Slack shows "dispatch_failed", the stored signing secret is probably wrong. Run `npx muster setup --secrets`, and try again in 30 seconds.';
+    : 'its signature does not match. If Slack shows "dispatch_failed", the stored signing secret is probably wrong. Run `npx --no-install muster setup --secrets`, and try again in 30 seconds.';
 }
 
 function rejectForeignApp(payload: PayloadSummary): FunctionUrlResponse {

@@ -2,7 +2,7 @@ import type { CallEffect } from './calls.ts';
 
 /** What people read if the receiver cannot pass their request on: what happened, what it means, and what to do. */
 const MANUAL_FALLBACK_TEXT =
-  'If that fails too, use a terminal (`npx muster status`), or work by hand (docs/on-call/no-muster.md, section "Muster itself is dead").';
+  'If that fails too, use a terminal (`npx --no-install muster status`), or work by hand (docs/on-call/no-muster.md, section "Muster itself is dead").';
 
 export function formatForwardFailure(effect: CallEffect): string {
   return effect === 'none'
@@ -19,7 +19,7 @@ export function formatSubmitFailure(effect: CallEffect): string {
 /** `buttonValue` is the button's content. The text names its operation only if it is a plain id. */
 export function formatModalFailure(buttonValue: string | undefined): string {
   const operation = /"operation":"([a-z0-9-]{1,120})"/.exec(buttonValue ?? '')?.[1] ?? '<application>';
-  return `This was not counted: Slack did not open the dialog. Press the button again. Or use a terminal, which needs no Slack: \`npx muster approve ${operation}\`, \`retry\` or \`skip\`. To stop the operation, type the slash command with \`abort ${operation}\`: it needs no dialog.`;
+  return `This was not counted: Slack did not open the dialog. Press the button again. Or use a terminal, which needs no Slack: \`npx --no-install muster approve ${operation}\`, \`retry\` or \`skip\`. To stop the operation, type the slash command with \`abort ${operation}\`: it needs no dialog.`;
 }
 
 export const NOT_LISTED_TEXT =

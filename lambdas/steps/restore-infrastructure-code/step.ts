@@ -81,7 +81,7 @@ export function decideCodeRestore(
   const variablesHint =
     variables.length === 0
       ? ''
-      : ` Its variables must be: ${formatCodeVariables(variables)}. \`npx muster drift DIR\` prints the patch for a checkout.`;
+      : ` Its variables must be: ${formatCodeVariables(variables)}. \`npx --no-install muster drift DIR\` prints the patch for a checkout.`;
   const isResumed = state?.resumedAt !== undefined;
   if (stacks.length === 0) {
     if (isResumed) {

@@ -34,7 +34,7 @@ export const observeRegionLost: Scenario = {
   disaster: (world) => world.lose(HOME),
   people: async (world, script) => {
     const ana = world.person(ANA);
-    await ana.waitForMessage(/npx muster runbook shop/, { timeout_s: 600 });
+    await ana.waitForMessage(/npx --no-install muster runbook shop/, { timeout_s: 600 });
     await script.pause(30, 90);
     await ana.type('/dr plan shop');
     await script.pause(30, 60);

@@ -15,7 +15,7 @@ test.each([
   ['aws rds create-db-instance # or set database.addInstance in muster.yaml', /^aws rds create-db-instance$/],
   ['if it does, set verify.needsWriter to true. Otherwise read the log', /^read the log$/],
   ['let it scale up to active.max by itself', /^let it scale up to its full size by itself$/],
-  ['write "zoneId: Z1" under traffic.home in muster.yaml, and deploy Muster', /^run npx muster discover/],
+  ['write "zoneId: Z1" under traffic.home in muster.yaml, and deploy Muster', /^run npx --no-install muster discover/],
   ['aws route53 update-health-check --inverted # this moves users. Read /dr status first', /^find out which region/],
   ['point database.internal, or traffic.record.example, at app/dr now', /^point database.internal, or traffic.* now$/],
 ])('without a muster.yaml, the fix "%s" becomes %s', (fix, expected) => {

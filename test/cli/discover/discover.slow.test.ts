@@ -260,7 +260,9 @@ describe('invalid arguments', () => {
     const said = await cli.muster(['discover', ...args]);
     expect(said.status).toBe(2);
     expect(said.err.split('\n')[0]).toMatch(sentence);
-    expect(said.err.trimEnd().split('\n').slice(1)).toEqual(["'npx muster discover --help' shows its options."]);
+    expect(said.err.trimEnd().split('\n').slice(1)).toEqual([
+      "'npx --no-install muster discover --help' shows its options.",
+    ]);
     expect(cli.world.calls.length).toBe(before);
   });
 });
@@ -269,7 +271,7 @@ test('muster suggests the nearest command for a typo, and prints its version and
   const wrong = await cli.muster(['discovr']);
   expect(wrong).toMatchObject({ status: 2, out: '' });
   expect(wrong.err).toBe(
-    "muster: there is no command 'discovr'; did you mean 'discover'?\n'npx muster help' lists them.\n",
+    "muster: there is no command 'discovr'; did you mean 'discover'?\n'npx --no-install muster help' lists them.\n",
   );
   expect(await cli.muster(['--version'])).toMatchObject({ status: 0, out: `${VERSION}\n` });
   expect((await cli.muster(['help', 'discover'])).out).toContain('usage: muster discover');

@@ -250,7 +250,7 @@ describe('the secrets', () => {
       area: 'secret',
       what: 'the secret muster/slack-signing-secret is still the placeholder',
     });
-    expect(report.next).toContain(`npx muster manifest --url ${cli.world.deployment.requestUrl}`);
+    expect(report.next).toContain(`npx --no-install muster manifest --url ${cli.world.deployment.requestUrl}`);
     expect(report.next).toContain('put-secret-value --region us-west-2 --secret-id muster/slack-signing-secret');
     // A secret in a command stays in the shell's history, and every process of the machine sees it.
     expect(report.next).toContain('--secret-string file:///dev/stdin');
@@ -341,7 +341,7 @@ describe('the deployment', () => {
       expect.objectContaining({
         what: 'Muster is not deployed in us-west-2',
         todo: expect.stringMatching(
-          /^run npx muster setup\. By hand: npx cdk bootstrap aws:\/\/111122223333\/us-west-2.* then npx cdk deploy Muster$/,
+          /^run npx --no-install muster setup\. By hand: npx cdk bootstrap aws:\/\/111122223333\/us-west-2.* then npx cdk deploy Muster$/,
         ),
       }),
     ]);

@@ -269,7 +269,7 @@ describe('ledger verification failures', () => {
     async (args) => {
       const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
       expect((await said(...args)).status).toBe(2);
-      expect(error.mock.calls.join('\n')).toContain("'npx muster ledger --help' shows its options");
+      expect(error.mock.calls.join('\n')).toContain("'npx --no-install muster ledger --help' shows its options");
       error.mockRestore();
     },
   );

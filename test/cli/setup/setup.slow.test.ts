@@ -229,7 +229,7 @@ describe('the final check of setup', () => {
     const ended = await team.setup(UNATTENDED, { env, onWait });
     expect(ended).toMatchObject({
       status: 1,
-      said: expect.stringMatching(/\/invite @Muster, then run npx muster setup again$/),
+      said: expect.stringMatching(/\/invite @Muster, then run npx --no-install muster setup again$/),
     });
     expect(waits).toBe(3);
   });

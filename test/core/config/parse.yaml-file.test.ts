@@ -52,7 +52,9 @@ describe('empty or malformed files', () => {
     ['comments', '# my file\n\n'],
     ['a document marker', '---\n'],
   ])('reports a file as empty when it contains %s', (_, yaml) => {
-    expect(problemsOf(parseConfig(yaml))).toEqual(["muster.yaml: the file is empty: 'npx muster init' writes one"]);
+    expect(problemsOf(parseConfig(yaml))).toEqual([
+      "muster.yaml: the file is empty: 'npx --no-install muster init' writes one",
+    ]);
   });
 
   const broken: readonly (readonly [what: string, yaml: string, line: number, fix: RegExp])[] = [

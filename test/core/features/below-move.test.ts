@@ -20,9 +20,15 @@ const withMode = (mode: 'observe' | 'drill') => ({
 });
 
 test.each([
-  ['Type `/dr failback shop`.', 'Do a failback by hand (`npx muster runbook shop`).'],
-  ['when it is healthy: /dr put-back shop', 'when it is healthy: a put-back by hand (npx muster runbook shop)'],
-  ['It fails. `/dr take-out shop us-west-2` helps.', 'It fails. A take-out by hand (`npx muster runbook shop`) helps.'],
+  ['Type `/dr failback shop`.', 'Do a failback by hand (`npx --no-install muster runbook shop`).'],
+  [
+    'when it is healthy: /dr put-back shop',
+    'when it is healthy: a put-back by hand (npx --no-install muster runbook shop)',
+  ],
+  [
+    'It fails. `/dr take-out shop us-west-2` helps.',
+    'It fails. A take-out by hand (`npx --no-install muster runbook shop`) helps.',
+  ],
   ['Run `/dr status shop`.', 'Run `/dr status shop`.'],
 ])('advice names the runbook in place of a refused command: %s', (advice, expected) => {
   expect(withManualAdvice({ advice }, 'shop', { mode: 'drill' })).toEqual({ advice: expected });

@@ -26,7 +26,7 @@ describe('muster sandbox', () => {
     const said = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     expect(await runSandbox(args)).toBe(2);
     expect(said.mock.calls.join('\n')).toContain(words);
-    expect(said.mock.calls.join('\n')).toContain("'npx muster sandbox --help' shows its options");
+    expect(said.mock.calls.join('\n')).toContain("'npx --no-install muster sandbox --help' shows its options");
     said.mockRestore();
   });
 

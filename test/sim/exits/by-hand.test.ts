@@ -141,7 +141,7 @@ test('a standby that was separated before home failed is not called ready', asyn
 });
 
 test.each([
-  ['deploy-observe', 'replica', /\*No\.\*.*This ends when us-east-2 replicates.*npx muster runbook shop/],
+  ['deploy-observe', 'replica', /\*No\.\*.*This ends when us-east-2 replicates.*npx --no-install muster runbook shop/],
   ['deploy-follows', 'aurora', /\*Yes\.\*/],
 ] as const)('%s: may-deploy knows of a move by hand, also without the watch', async (_, kind, answer) => {
   const config = buildShape([kind, 'ecs', 'record', 'observe']);

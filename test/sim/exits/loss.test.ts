@@ -31,7 +31,9 @@ function expectTrueSpan(story: Story, slack_min: number): void {
   const { lost_min } = measureWrites(story);
   const [span = 'no span', minutes] =
     /what us-east-2 took from .{14} UTC \(about (\d+) min\)/.exec(story.readSlack()) ?? [];
-  expect(story.readSlack()).toContain(`${span}. The total is unknown. To list them: \`npx muster lost-rows\``);
+  expect(story.readSlack()).toContain(
+    `${span}. The total is unknown. To list them: \`npx --no-install muster lost-rows\``,
+  );
   expect(story.listOperations()[0]?.ended?.report?.rpoHow).toContain(span);
   expect(Number(minutes)).toBeGreaterThan(lost_min - 1);
   expect(Number(minutes)).toBeLessThan(lost_min + slack_min);

@@ -44,10 +44,10 @@ test('with `mode: observe`, Muster reports an outage and refuses every operation
     for (const line of ['help', 'history', 'report shop', 'status shop details']) await story.look(line);
     story.world.lose(HOME);
     await story.wait(3);
-    expect(story.readSlack()).toMatch(/shop is down.*Muster cannot move shop.*npx muster runbook shop/s);
-    expect(story.pages.join()).toContain('npx muster runbook shop');
+    expect(story.readSlack()).toMatch(/shop is down.*Muster cannot move shop.*npx --no-install muster runbook shop/s);
+    expect(story.pages.join()).toContain('npx --no-install muster runbook shop');
     expect(await story.look('status shop')).toMatch(/If you move it now.*of writes lost/);
-    expect(await story.look('plan shop')).toMatch(/npx muster runbook shop.*loss/is);
+    expect(await story.look('plan shop')).toMatch(/npx --no-install muster runbook shop.*loss/is);
     for (const line of [
       'promote shop',
       'failback shop',
@@ -91,7 +91,7 @@ test('a group promote includes only the applications that have `mode: move`', as
       expect(story.readSlack()).not.toMatch(/Open promote of (shop|wiki)/);
       expect(story.pages.join()).toContain('Muster may move only 1 of 3');
       for (const line of ['plan all', 'promote all'])
-        expect(await story.look(line)).toMatch(/shop is left out.*npx muster runbook shop/);
+        expect(await story.look(line)).toMatch(/shop is left out.*npx --no-install muster runbook shop/);
     },
   );
   expect(broken).toEqual([]);

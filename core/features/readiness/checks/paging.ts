@@ -32,7 +32,7 @@ export function listTopicProblems(
       id: 'no-subscriber',
       what: 'the paging topic has no confirmed subscriber',
       means: 'no one is paged',
-      todo: `subscribe your pager to ${topicArn}, confirm the subscription, and run npx muster doctor --page`,
+      todo: `subscribe your pager to ${topicArn}, confirm the subscription, and run npx --no-install muster doctor --page`,
     });
   // The policy of the AWS managed key does not admit CloudWatch, and cannot be changed.
   if (/(^|:)alias\/aws\/sns$/.test(KmsMasterKeyId))

@@ -13,7 +13,7 @@ test('the picker names the applications whose mode forbids the command, and does
   const render = (...withheld: string[]) =>
     renderPickerModal('promote', 'promote', ['shop', 'blog'], ['shop'], [], withheld);
   const [top, input] = render('shop').blocks;
-  expect(JSON.stringify(top)).toMatch(/down:\* shop.*Not offered:\* shop.*npx muster runbook/);
+  expect(JSON.stringify(top)).toMatch(/down:\* shop.*Not offered:\* shop.*npx --no-install muster runbook/);
   expect(input).toMatchObject({ element: { options: [{ value: 'blog' }] } });
   expect(render('shop', 'blog').blocks).toHaveLength(1);
   expect(render('shop', 'blog')).not.toHaveProperty('submit');

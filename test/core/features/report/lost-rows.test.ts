@@ -68,7 +68,7 @@ test('the report includes the lost-row commands without changing its content has
       String,
     );
   expect(renderReportMarkdown(build({}))).toMatch(
-    /## Find the lost rows.*```sh\n\( set -e\n.*\nnpx muster lost-rows /s,
+    /## Find the lost rows.*```sh\n\( set -e\n.*\nnpx --no-install muster lost-rows /s,
   );
   expect(renderReportHtml(build({}))).toMatch(/<pre>\( set -e\n.*&gt;\/dev\/null/s);
   expect(build({}).contentHash).toBe(build({ data: { by: 'switchover' } }).contentHash);

@@ -35,7 +35,9 @@ test('the final message says where to find the follow-ups that do not fit', () =
   const streams = over({}, { toDo });
   const operation = streams.operation();
   const text = formatEndedLines(operation, operation.ended ?? expect.unreachable(), config).join('\n');
-  expect(text).toContain('Read 1 more under `toDo` in the output of `npx muster ledger export --since 2026-11-20`.');
+  expect(text).toContain(
+    'Read 1 more under `toDo` in the output of `npx --no-install muster ledger export --since 2026-11-20`.',
+  );
   const end = streams.records.get(`op#us-west-2#${ID}`)?.at(-1) ?? expect.unreachable();
   expect(JSON.parse(toLedgerExportLine(end))).toMatchObject({
     at: expect.stringMatching(/^2026-11-20/),

@@ -15,7 +15,9 @@ test.each(['DISABLED', 'ENABLING', 'ENABLING_HOSTED_ZONE_LOCKED'])(
   async (status) => {
     expect(await checkZone(status)).toMatchObject({
       verdict: 'warn',
-      fix: expect.stringMatching(/^change traffic\.strategy to stop.*npx muster adopt-record shop\. Otherwise /),
+      fix: expect.stringMatching(
+        /^change traffic\.strategy to stop.*npx --no-install muster adopt-record shop\. Otherwise /,
+      ),
     });
   },
 );

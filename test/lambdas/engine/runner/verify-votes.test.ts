@@ -88,7 +88,7 @@ test('a forged vote pauses the step before any irreversible call', async () => {
   const { called, said, paused } = await run(70);
   expect(called).toEqual([]);
   expect(said).toEqual([APPROVED, 'step-started', 'step-paused']);
-  expect(paused[0]).toMatch(/vote#us-west-2#.*event 1.*npx muster ledger verify/);
+  expect(paused[0]).toMatch(/vote#us-west-2#.*event 1.*npx --no-install muster ledger verify/);
   expect(of(ledger, ledger.abort(ID))).toEqual([]);
 });
 

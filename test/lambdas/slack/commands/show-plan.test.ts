@@ -17,5 +17,5 @@ test.each([
   const context = { ledger: { op: String, read: async () => [] } };
   const request = { person: { id: 'ana' }, payload: { triggerId: '1' }, inbound: { signed: { timestamp: '1' } } };
   await showPlan(context as never, { name: typed.split(' ')[0], application: 'shop' } as never, request as never, kind);
-  expect(vi.mocked(showRefusal).mock.lastCall?.[2].next).toContain(`\`npx muster ${typed}\``);
+  expect(vi.mocked(showRefusal).mock.lastCall?.[2].next).toContain(`\`npx --no-install muster ${typed}\``);
 });

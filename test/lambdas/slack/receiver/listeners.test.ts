@@ -198,7 +198,7 @@ describe('a button', () => {
       expect(invokedPaths()).toEqual([]);
       expect(world.to('hooks.slack.com')[0]?.body).toMatchObject({
         response_type: 'ephemeral',
-        text: expect.stringContaining('npx muster approve'),
+        text: expect.stringContaining('npx --no-install muster approve'),
       });
     },
   );

@@ -311,7 +311,7 @@ describe('the signing secret and the bot token', () => {
 });
 
 test.each([
-  ['another secret', 0, /signature does not match.*dispatch_failed.*npx muster setup --secrets/],
+  ['another secret', 0, /signature does not match.*dispatch_failed.*npx --no-install muster setup --secrets/],
   ['an old timestamp', 302, /timestamp is not current/],
 ])('a request with %s is logged in one line, without any of its content', async (_, age_s, cause) => {
   await world.answer(signedEvent(command('hush'), { secret: 'another', timestamp_s: now_s() - age_s }));
