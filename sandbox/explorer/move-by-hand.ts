@@ -1,5 +1,5 @@
 import type { ResourceRecordSet } from '@aws-sdk/client-route-53';
-import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
+import { getTrafficOfName } from '../../core/base/config/entrances.ts';
 import { servesBoth } from '../../core/base/config/serves.ts';
 import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
@@ -7,16 +7,13 @@ import { ACCELERATOR_API_REGION } from '../../core/drivers/accelerator.ts';
 import { recordsOf } from '../rehearsal/led.ts';
 import { getComputeKind } from '../world/kinds/compute.ts';
 import { getDatabaseKind, type MoveByHand } from '../world/kinds/databases.ts';
+import { upsertByHand } from '../world/kinds/traffic.ts';
 import { MINUTE_MS, type Stage, type Trouble } from './stage.ts';
 
 export function upsertRecords(stage: Stage, sets: readonly unknown[]): Promise<unknown> {
-  const Changes = sets.map((ResourceRecordSet) => ({ Action: 'UPSERT', ResourceRecordSet }));
-  const HostedZoneId = requireZone(stage.app.config.traffic).hostedZoneId;
-  const { service } = stage.world.accounts.of(stage.app.config).route53;
-  return stage.callByHand(ROUTE_53_REGION, service, 'ChangeResourceRecordSets', {
-    HostedZoneId,
-    ChangeBatch: { Changes },
-  });
+  const { config } = stage.app;
+  const way = { account: stage.world.accounts.of(config), call: stage.callByHand.bind(stage) };
+  return upsertByHand(requireZone(config.traffic), sets, way);
 }
 
 export function moveWriter(stage: Stage, method: MoveByHand['method'], to: Side): Promise<unknown> {
@@ -32,13 +29,14 @@ export async function startServices(stage: Stage, side: Side): Promise<void> {
     await getComputeKind(service).setCountByHand(stage.app, service, side, service.active.desired, call);
 }
 
-/** Points every record set of the application at a side's load balancer. */
+/** Points every record set of the application at its entrance's load balancer on one side. */
 export function pointRecords(stage: Stage, side: Side): Promise<unknown> {
-  const { target, zoneId } = requireZone(stage.app.config.traffic)[side];
-  const point = (set: ResourceRecordSet): ResourceRecordSet =>
-    set.AliasTarget === undefined
+  const point = (set: ResourceRecordSet): ResourceRecordSet => {
+    const { target, zoneId } = getTrafficOfName(requireZone(stage.app.config.traffic), set.Name ?? '')[side];
+    return set.AliasTarget === undefined
       ? { ...set, ResourceRecords: [{ Value: target }] }
       : { ...set, AliasTarget: { ...set.AliasTarget, DNSName: target, HostedZoneId: zoneId } };
+  };
   return upsertRecords(stage, (recordsOf(stage.world, stage.app, stage.now_ms()) as ResourceRecordSet[]).map(point));
 }
 

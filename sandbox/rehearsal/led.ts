@@ -47,7 +47,11 @@ export function ledBy(
 }
 
 /** Returns the record sets that lead the application's users, as Route 53's name servers had them at an instant. */
-export function recordsOf(world: World, { config: app }: RunningApplication, at_ms: number): readonly unknown[] {
+export function recordsOf(
+  world: World,
+  { config: app }: Pick<RunningApplication, 'config'>,
+  at_ms: number,
+): readonly unknown[] {
   const names = listRecordNames(app.traffic).map((name) => `${name.toLowerCase()}.`);
   const sets = [...world.route53.view.zones()].flatMap((zone) => [...(publishedAt(zone, at_ms)?.values() ?? [])]);
   const leads = ({ Name, Type }: RecordSet): boolean => names.includes(Name) && ['A', 'AAAA', 'CNAME'].includes(Type);

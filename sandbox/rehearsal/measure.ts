@@ -291,7 +291,7 @@ function givenUp_s({ services }: RunningApplication, operation: Operation): numb
  */
 export function propagation_s(
   world: World,
-  { application, config: app }: Pick<RunningApplication, 'application' | 'config'>,
+  { application, config: app, entrances }: RunningApplication,
   operation: Operation,
 ): number {
   const switchedAt = switched(operation);
@@ -302,10 +302,18 @@ export function propagation_s(
     const instants = [after_ms, ...trafficSwitch.listInstants().filter((at_ms) => at_ms > after_ms)];
     return seconds((instants.find((at_ms) => trafficSwitch.findRegion(at_ms) === app.standby) ?? after_ms) - after_ms);
   }
-  const { view, resolvers, data } = waysIn(world.route53.view, application, app.standby, app.verify.resolvers);
-  const instants = listRecordNames(app.traffic).flatMap((name) => {
-    const wanted = { name: getHostToResolve(app, name), type: 'A', data, after_ms, until_ms: world.clock.now_ms() };
-    return resolvers.map((resolver) => firstAnswered(view, resolver, wanted) ?? after_ms);
+  const instants = entrances.flatMap((one) => {
+    const { view, resolvers, data } = waysIn(world.route53.view, one.application, app.standby, app.verify.resolvers);
+    return listRecordNames(one.config.traffic).flatMap((name) => {
+      const wanted = {
+        name: getHostToResolve(one.config, name),
+        type: 'A',
+        data,
+        after_ms,
+        until_ms: world.clock.now_ms(),
+      };
+      return resolvers.map((resolver) => firstAnswered(view, resolver, wanted) ?? after_ms);
+    });
   });
   return seconds(Math.max(...instants) - after_ms);
 }

@@ -24,7 +24,10 @@ function resolveAtNameServers(view: DnsView, name: string, at_ms: number, from: 
 }
 
 /** Returns every region to which Route 53 sends any user now, home first. */
-export function listUserRegions(world: World, { config: app, application }: RunningApplication): readonly string[] {
+export function listUserRegions(
+  world: World,
+  { config: app, application }: Pick<RunningApplication, 'config' | 'application'>,
+): readonly string[] {
   const now_ms = world.clock.now_ms();
   const askers = [...app.verify.resolvers, ...[app.home, app.standby, ...FAR_REGIONS].map((one) => `platform/${one}`)];
   const regions = DRAWS.flatMap((draw) => {

@@ -1,8 +1,10 @@
 import { FLAG_BODIES, stripFlagRoute } from '../../core/aws/flag-path.ts';
+import type { Config } from '../../core/base/config/schema.ts';
 import { isGatewayHost } from '../../core/base/entrance.ts';
 import type { Environment } from '../../simulator/environment.ts';
 import type { Host } from '../../simulator/network/hosts.ts';
 import type { WireResponse } from '../../simulator/wire.ts';
+import type { Accounts } from './accounts.ts';
 
 interface FlagEndpointLinks {
   readonly environment: Environment;
@@ -69,4 +71,13 @@ const GATEWAY_REFUSALS = {
 
 function text(status: number, body: string): WireResponse {
   return { status, headers: { 'content-type': 'text/plain' }, body: new TextEncoder().encode(body) };
+}
+
+export function flagExists(config: Config, accounts: Accounts, key: string): boolean {
+  return Object.values(config.applications).some(
+    (app) =>
+      app.traffic.strategy === 'stop' &&
+      app.traffic.flag.key === key &&
+      accounts.of(app).services.s3.read(app.traffic.flag.bucket, key) !== undefined,
+  );
 }

@@ -25,6 +25,8 @@ interface Balanced {
   readonly sharing: readonly ApplicationConfig[];
   /** The ARN of the listener that users reach, where `muster.yaml` names none. */
   readonly frontArn: string | undefined;
+  /** False if `app` stands for a further entrance. */
+  readonly isMain: boolean;
 }
 
 /**
@@ -32,12 +34,14 @@ interface Balanced {
  * a load balancer forwards to it.
  */
 export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: RegionalServices): void {
-  const { app, side, accountId, sharing } = balanced;
+  const { app, side, accountId, sharing, isMain } = balanced;
   // muster.yaml names only its host. It exists for readiness, and the application answers by itself.
   const isOnlyNamed =
     parseLoadBalancerRegion(app.traffic[side].target) !== undefined &&
     sharing.every((one) => SIDES.every((each) => !isBalanced(one, each)));
-  if (!isOnlyNamed && !isBalanced(app, side)) return;
+  const hasListeners = (one: ApplicationConfig): boolean =>
+    isBalanced(one, side) || (!isMain && isBalanced(one, 'home'));
+  if (!isOnlyNamed && !hasListeners(app)) return;
   const listener = listenerOf(app, side);
   const own = targetGroupsOf(app, side);
   if (listener !== undefined && !own.includes(listener.activeTargetGroupArn)) {
@@ -45,7 +49,7 @@ export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: Regional
     const healthCheckPath = new URL(app.verify.healthUrl).pathname;
     elb.seedTargetGroup({ region: app[side], name, arn: listener.activeTargetGroupArn, healthCheckPath });
   }
-  const [first, ...others] = sharing.filter((one) => isOnlyNamed || isBalanced(one, side));
+  const [first, ...others] = sharing.filter((one) => isOnlyNamed || hasListeners(one));
   if (first !== app) return;
   const certificateArns = [...new Set(sharing.flatMap(hostsOf))].map((domain) => {
     const arn = `arn:aws:acm:${app[side]}:${accountId}:certificate/${domain.replace('*', 'any')}`;
@@ -59,7 +63,9 @@ export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: Regional
     region: app[side],
     name: app.traffic[side].target.split('.')[0] ?? 'app',
     // Without a target group the application answers by itself.
-    ...(own.length === 0 && listener === undefined && !isOnlyNamed ? {} : { dnsName: app.traffic[side].target }),
+    ...(isMain && own.length === 0 && listener === undefined && !isOnlyNamed
+      ? {}
+      : { dnsName: app.traffic[side].target }),
     hostedZoneId: correctZoneId({ target: app.traffic[side].target, zoneId: getTargetZoneId(app, side) }),
     ipv6: hasZone(app.traffic) && app.traffic.ipv6,
     scheme: isInternal(app, side) ? 'internal' : 'internet-facing',

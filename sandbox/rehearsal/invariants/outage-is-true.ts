@@ -1,4 +1,5 @@
 import { getHostToResolve, listRecordNames } from '../../../core/aws/alias.ts';
+import { getMainEntrance } from '../../../core/base/config/entrances.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import { firstServedWrite, listOutages } from '../../application/user.ts';
 import type { World } from '../../world/world.ts';
@@ -59,7 +60,7 @@ const lastEnd_ms = (world: World, application: string, stream: string): number |
 
 type Outages = ReturnType<typeof listOutages>;
 
-/** Of the users behind each resolver, once the application has served its first write. */
+/** Of the main entrance's users behind each resolver, once the application has served its first write. */
 function listTrueOutages(
   world: World,
   { application, config: { traffic, verify } }: World['applications'][number],
@@ -68,7 +69,7 @@ function listTrueOutages(
 ): Outages {
   const writeAt = (region: string, at_ms: number) => application.writeAt(region, at_ms, isHit);
   // Resolvers refresh each name at another time, and the user who is hit every time may use any of them.
-  const names = listRecordNames(traffic).slice(0, isHit ? undefined : 1);
+  const names = listRecordNames(getMainEntrance(traffic)).slice(0, isHit ? undefined : 1);
   const users = names.map((name) => ({
     application: { ...application, writeAt },
     host: getHostToResolve({ traffic, verify }, name),

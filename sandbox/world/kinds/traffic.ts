@@ -1,7 +1,10 @@
 import type { ChangeResourceRecordSetsRequest, ResourceRecordSet } from '@aws-sdk/client-route-53';
+import { listRecordNames } from '../../../core/aws/alias.ts';
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
+import { getTrafficOfName, splitByEntrance } from '../../../core/base/config/entrances.ts';
 import type { ApplicationConfig, TrafficConfig } from '../../../core/base/config/schema.ts';
-import { SIDES } from '../../../core/base/side.ts';
+import type { ZoneTraffic } from '../../../core/base/config/traffic-zone.ts';
+import { SIDES, type Side } from '../../../core/base/side.ts';
 import { ACCELERATOR_API_REGION } from '../../../core/drivers/accelerator.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { Account } from '../accounts.ts';
@@ -43,16 +46,31 @@ const toBareName = (name = ''): string =>
     .replace(/^dualstack\./, '');
 
 /** Returns the user-facing record sets that a call changes. A drill's record has a different name, so it is excluded. */
-export function listChangedUserSets(
-  { record, names }: TrafficConfig,
-  { action, input }: FaultPoint,
-): ResourceRecordSet[] {
+export function listChangedUserSets(traffic: TrafficConfig, { action, input }: FaultPoint): ResourceRecordSet[] {
   if (action !== 'ChangeResourceRecordSets') return [];
   const { ChangeBatch } = input as unknown as ChangeResourceRecordSetsRequest;
-  const userNames = [record, ...names].map(toBareName);
+  const userNames = listRecordNames(traffic).map(toBareName);
   return (ChangeBatch?.Changes ?? []).flatMap(({ ResourceRecordSet: set }) =>
     set && userNames.includes(toBareName(set.Name)) ? set : [],
   );
+}
+
+/** Writes record sets as a person would, each into the hosted zone of its entrance. */
+export function upsertByHand(
+  traffic: ZoneTraffic,
+  sets: readonly unknown[],
+  { account, call }: Pick<WayHome, 'account' | 'call'>,
+): Promise<unknown> {
+  const getZoneId = (set: unknown): string =>
+    getTrafficOfName(traffic, (set as ResourceRecordSet).Name ?? '').hostedZoneId;
+  const changeZone = (HostedZoneId: string): Promise<unknown> => {
+    const here = sets.filter((set) => getZoneId(set) === HostedZoneId);
+    return call(ROUTE_53_REGION, account.route53.service, 'ChangeResourceRecordSets', {
+      HostedZoneId,
+      ChangeBatch: { Changes: here.map((set) => ({ Action: 'UPSERT', ResourceRecordSet: set })) },
+    });
+  };
+  return Promise.all([...new Set([traffic.hostedZoneId, ...sets.map(getZoneId)])].map(changeZone));
 }
 
 const RECORD: TrafficKind<TrafficOf<'record'>> = {
@@ -65,15 +83,13 @@ const RECORD: TrafficKind<TrafficOf<'record'>> = {
         ...ResourceRecords.map(({ Value }) => Value),
       ])
       .map(toBareName);
-    if (targets.includes(toBareName(traffic.standby.target))) return 'to-standby';
-    return targets.includes(toBareName(traffic.home.target)) ? 'home' : undefined;
+    const leadsTo = (side: Side): boolean =>
+      splitByEntrance(traffic).some((one) => targets.includes(toBareName(one[side].target)));
+    if (leadsTo('standby')) return 'to-standby';
+    return leadsTo('home') ? 'home' : undefined;
   },
   findTouchedSwitch: () => undefined,
-  moveHomeByHand: ({ hostedZoneId }, { account, call, listHomeSets }) =>
-    call(ROUTE_53_REGION, account.route53.service, 'ChangeResourceRecordSets', {
-      HostedZoneId: hostedZoneId,
-      ChangeBatch: { Changes: listHomeSets().map((set) => ({ Action: 'UPSERT', ResourceRecordSet: set })) },
-    }),
+  moveHomeByHand: (traffic, way) => upsertByHand(traffic, way.listHomeSets(), way),
 };
 
 const STOP: TrafficKind<TrafficOf<'stop'>> = {

@@ -30,7 +30,10 @@ export async function buildHome(stay: Stay, next: Config): Promise<void> {
       {},
       stay.createCall(home),
     );
-  seedLoadBalancer({ app, side: 'home', accountId: ACCOUNT, sharing: [app], frontArn: undefined }, services);
+  seedLoadBalancer(
+    { app, side: 'home', accountId: ACCOUNT, sharing: [app], frontArn: undefined, isMain: true },
+    services,
+  );
   const key = services.kms.createKey({
     region: home,
     keyId: `${KEY_ID}3`,

@@ -1,0 +1,56 @@
+import type { ResourceRecordSet } from '@aws-sdk/client-route-53';
+import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
+import type { FaultOf } from '../../simulator/aws/latency.ts';
+import { recordsOf } from '../rehearsal/led.ts';
+import type { RunningEntrance } from './applications.ts';
+import { denyCall } from './denied-reads.ts';
+import { createDirectReader } from './kinds/site.ts';
+import type { World } from './world.ts';
+
+/** Breaks one entrance, and returns a function that repairs it. */
+type BreakEntrance = (world: World, entrance: RunningEntrance) => () => void;
+
+/** Deletes record sets. As in AWS, the name servers learn of it only while us-east-1 works, and within a minute. */
+const deleteSets =
+  (isDeleted: (set: ResourceRecordSet) => boolean): BreakEntrance =>
+  (world, entrance) => {
+    const { config } = entrance;
+    const { route53, services } = world.accounts.of(config);
+    const sets = (recordsOf(world, entrance, world.clock.now_ms()) as ResourceRecordSet[]).filter(isDeleted);
+    const change = (Action: 'DELETE' | 'UPSERT'): void =>
+      void createDirectReader(world, { config, services })(
+        ROUTE_53_REGION,
+        route53.service,
+        'ChangeResourceRecordSets',
+        {
+          HostedZoneId: requireZone(config.traffic).hostedZoneId,
+          ChangeBatch: { Changes: sets.map((ResourceRecordSet) => ({ Action, ResourceRecordSet })) },
+        },
+      );
+    change('DELETE');
+    return () => change('UPSERT');
+  };
+
+/** The faults of one entrance's DNS. `RunningEntrance.fail` breaks its answers. */
+export const ENTRANCE_DNS_FAULTS = {
+  'record-deleted': deleteSets(() => true),
+  /** Only home's record set is left of the pair. */
+  'no-pair': deleteSets(({ SetIdentifier }) => SetIdentifier === 'standby'),
+  /** A policy denies every call about the entrance's hosted zone, which other entrances may share. */
+  'zone-denied': ({ rules }, { config }) => {
+    const { hostedZoneId } = requireZone(config.traffic);
+    const rule: FaultOf = (call) =>
+      call.service === 'route-53' && `${call.input['HostedZoneId'] ?? call.input['Id']}`.endsWith(hostedZoneId)
+        ? denyCall(call)
+        : undefined;
+    rules.push(rule);
+    return () => void rules.splice(rules.indexOf(rule), 1);
+  },
+  /** Route 53 refuses an alias to the standby's target, because that is not in the zone that muster.yaml names. */
+  'wrong-zone-id': (_, { application, config }) => {
+    const setZone = (hostedZoneId: string): void => void Object.assign(application.regions[1] ?? {}, { hostedZoneId });
+    setZone('Z0ANOTHERZONE');
+    return () => setZone(requireZone(config.traffic).standby.zoneId);
+  },
+} as const satisfies Readonly<Record<string, BreakEntrance>>;
