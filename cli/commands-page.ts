@@ -27,9 +27,9 @@ async function renderHelp(printHelp: () => Promise<number>): Promise<string> {
 
 async function renderLocalCommands(): Promise<string> {
   const parts: string[] = [];
-  for (const [name, { description, run }] of Object.entries(LOCAL_COMMANDS)) {
+  for (const [name, { run }] of Object.entries(LOCAL_COMMANDS)) {
     const help = await renderHelp(() => run(['--help']));
-    parts.push(`### muster ${name}\n${toSentence(description)}`, help);
+    parts.push(`### muster ${name}`, help);
     // Also render each subcommand that the help text mentions as `muster <command> <subcommand> --help`.
     for (const [, subcommand = ''] of help.matchAll(new RegExp(`muster ${name} (\\S+) --help`, 'g')))
       parts.push(`#### muster ${name} ${subcommand}`, await renderHelp(() => run([subcommand, '--help'])));

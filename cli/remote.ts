@@ -5,8 +5,9 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { type MusterConnection, RemoteCommandError } from '../client/connection.ts';
 import { runRemoteCommand } from '../client/run.ts';
 import type { Terminal } from '../client/terminal.ts';
-import { hasFunctionUrls } from '../core/base/config/regions.ts';
+import { hasFunctionUrls, REGION_PATTERN } from '../core/base/config/regions.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
+import { capitalize } from '../core/engine/format/text.ts';
 import { findCommand } from '../core/slack/commands.ts';
 import { isHelpRequest, isHelpWord } from '../core/slack/stray-arguments.ts';
 import { readGatewayUrl } from '../lambdas/aws/gateway-url.ts';
@@ -17,6 +18,7 @@ import { toCredentialsError } from './access/sign-in-errors.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
 import { readConfig, readStandbyRegion } from './config-file.ts';
 import { exists, writeWholeFile } from './files.ts';
+import { wrapAndIndent } from './help.ts';
 import { chooseReportDocument, getReportOptionsHelp, type ReportDocument } from './report-document.ts';
 import { requireWebUrl, runWithUsageErrors, UsageError } from './usage.ts';
 
@@ -31,8 +33,10 @@ exit status: 0 done, 1 refused, not answered, or the operation did not succeed, 
 
 /** Sends a command to the deployed Muster. For example, `muster status shop` equals `/dr status shop` in Slack. */
 export async function remoteCommand(name: string, args: readonly string[]): Promise<number> {
-  const commandSyntax = findCommand(name)?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
-  const usage = `usage: ${commandSyntax} [options]\n\n${getReportOptionsHelp(name)}${OPTIONS_HELP}`;
+  const spec = findCommand(name);
+  const commandSyntax = spec?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
+  const description = spec === undefined ? '' : `${wrapAndIndent(`${capitalize(spec.description)}.`)}\n\n`;
+  const usage = `usage: ${commandSyntax} [options]\n\n${description}${getReportOptionsHelp(name)}${OPTIONS_HELP}`;
   return runWithUsageErrors(name, usage, async () => {
     if (args.some((arg) => /^--dry-?run\b/.test(arg)))
       throw new UsageError(
@@ -67,7 +71,10 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
         shouldPrintJson: values.json === true,
         shouldWatch: values['no-watch'] !== true,
       };
-      const connection = await connectToMuster(values);
+      const connection = await connectToMuster({
+        ...values,
+        regionExample: formatRegionExample(name, positionals, values.region),
+      });
       return document === undefined
         ? await runRemoteCommand(connection, terminal, options)
         : await runAndWriteDocument(
@@ -86,6 +93,13 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
       terminal.close();
     }
   });
+}
+
+/** Returns the command with the value of `--region` as its argument, if it takes a region and the user gave none. */
+function formatRegionExample(name: string, words: readonly string[], region: string | undefined): string | undefined {
+  const takesRegion = /[[<]region[\]>]/.test(findCommand(name)?.usage ?? '');
+  if (region === undefined || !takesRegion || words.some((word) => REGION_PATTERN.test(word))) return undefined;
+  return [name, ...words.toSpliced(1, 0, region)].join(' ');
 }
 
 /**
@@ -154,6 +168,8 @@ interface ConnectOptions {
   readonly url?: string | undefined;
   readonly config?: string | undefined;
   readonly prefix?: string | undefined;
+  /** The command that the user may have meant, if Muster does not run in `region`. */
+  readonly regionExample?: string | undefined;
 }
 
 /** Longer than the minute for which the Lambda function `command` may run. */
@@ -166,15 +182,19 @@ export async function connectToMuster({
   url,
   config,
   prefix = DEFAULT_PREFIX,
+  regionExample,
 }: ConnectOptions): Promise<MusterConnection> {
   const givenUrl =
     url === undefined ? undefined : requireWebUrl('--url', url, 'https://abc.lambda-url.us-west-2.on.aws/');
   const region = regionFlag ?? parseUrlRegion(url) ?? (await readDefaultRegion(config));
   const lambda = new LambdaClient(createCliClientConfig(region));
+  const exampleText = regionExample === undefined ? '' : ` To name ${region}, write: ${regionExample}`;
+  const regionHint =
+    regionFlag === undefined ? undefined : `--region is where Muster runs: the standby region.${exampleText}`;
   let clockSkew_ms = 0;
   let hasAnswered = false;
   return {
-    url: givenUrl ?? new URL(await readFunctionUrl(lambda, region, getDeployedFunctionName(prefix, 'api'))),
+    url: givenUrl ?? new URL(await readFunctionUrl(lambda, region, getDeployedFunctionName(prefix, 'api'), regionHint)),
     region,
     loadCredentials: async () => {
       try {
@@ -212,13 +232,18 @@ export async function connectToMuster({
 const parseUrlRegion = (url: string | undefined): string | undefined =>
   /\.(?:lambda-url|execute-api)\.([a-z0-9-]+)\./.exec(url ?? '')?.[1];
 
-async function readDefaultRegion(file = 'muster.yaml'): Promise<string> {
+export async function readDefaultRegion(file = 'muster.yaml'): Promise<string> {
   if (!(await exists(file)))
     throw new UsageError(`there is no ${file} here: say where Muster runs, such as --region us-west-2`);
   return readStandbyRegion(file);
 }
 
-async function readFunctionUrl(lambda: LambdaClient, region: string, name: string): Promise<string> {
+async function readFunctionUrl(
+  lambda: LambdaClient,
+  region: string,
+  name: string,
+  regionHint: string | undefined,
+): Promise<string> {
   try {
     const gatewayUrl = hasFunctionUrls(region) ? undefined : await readGatewayUrl(lambda, name);
     if (gatewayUrl !== undefined) return gatewayUrl;
@@ -229,6 +254,8 @@ async function readFunctionUrl(lambda: LambdaClient, region: string, name: strin
     const todo =
       toCallFailure(error).kind === 'silent' ? "check this machine's network" : "sign in to Muster's account";
     const accessText = formatAccessProblem(toCredentialsError(error, region) ?? error);
-    throw new RemoteCommandError(accessText ?? `${problem}: ${todo}, or name it with --url`, 'refused', error);
+    const lead =
+      regionHint === undefined ? `${problem}:` : `${problem}.\n  ${regionHint}\n  If Muster does run in ${region},`;
+    throw new RemoteCommandError(accessText ?? `${lead} ${todo}, or name it with --url`, 'refused', error);
   }
 }

@@ -14,6 +14,7 @@ import { runWithUsageErrors, UsageError } from './usage.ts';
 const USAGE = `usage: muster sandbox [--config FILE] [--speed N] [--port-base PORT] [--seed N] [--closed HOW] [--talk] [--json]
        muster sandbox --browser [--port PORT] [--config FILE] [--seed N]
 
+  Opens the simulated AWS, Slack, DNS and application on local ports.
   --config FILE     the configuration whose world is simulated (default: muster.yaml here, else the example)
   --speed N         simulated seconds in one real second, 0.1 to 100 (default 1)
   --port-base PORT  the first port, 1024 to 65000, or 0 for free ones (default 4566)

@@ -31,7 +31,7 @@ export async function runWithUsageErrors(command: string, usage: string, run: ()
 /** Prints what is wrong and what to do, one line each, so that a typing error needs no manual. Returns the exit status. */
 function printUsageError(command: string, usage: string, problem: string, todo: string | undefined): number {
   const [, unknownFlag] = /^Unknown option '(--[^']+)'/.exec(problem) ?? [];
-  const suggestion = unknownFlag && findNearestWord(unknownFlag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
+  const suggestion = unknownFlag && findNearestWord(unknownFlag, [...new Set(usage.match(/(?<!npx )--[a-z][a-z-]*/g))]);
   // Remove Node's hint on positional arguments that begin with '-', because no command takes one.
   const shortProblem = problem.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
   console.error(`muster ${command}: ${shortProblem}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);

@@ -1,9 +1,11 @@
 import { GetRoleCommand, IAMClient } from '@aws-sdk/client-iam';
 import { parseKnownFiles } from '@smithy/core/config';
 import { type MusterConnection, RemoteCommandError, sendForm } from '../../client/connection.ts';
+import { REGIONS } from '../../core/base/config/regions.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIdentity } from '../../core/base/people.ts';
 import { refuseUnknownPrincipal } from '../../core/engine/principals.ts';
+import type { StatusData } from '../../core/features/status/data.ts';
 import { encodeCommandForm } from '../../lambdas/slack/encode-requests.ts';
 import { findAccessProblem } from '../access/problems.ts';
 import { getAssumedRoles } from '../access/sign-in.ts';
@@ -12,39 +14,62 @@ import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport } from './report.ts';
 import { checkAssumedRoles, checkSignInRegions, evaluateTrustPolicy } from './sign-in.ts';
 
-/** Checks that the current user can operate Muster from a terminal while Slack is down. Makes only read calls. */
+/**
+ * Checks that the current user can operate Muster from a terminal while Slack is down. Makes only read calls. Without
+ * `config`, it asks the deployed Muster for the home regions.
+ */
 export async function checkBreakGlass(
-  config: Config,
+  config: Config | undefined,
   region: string,
   connect: () => Promise<MusterConnection>,
 ): Promise<DoctorReport> {
-  const homeRegions = [...new Set(Object.values(config.applications).map(({ home }) => home))];
-  const regionFindings = checkSignInRegions(await parseKnownFiles({}), process.env, homeRegions);
-  const checkAll = async (identity: DoctorFinding): Promise<readonly DoctorFinding[]> => [
-    identity,
-    await checkMusterResponds(region, connect),
-    ...regionFindings,
-    ...checkAssumedRoles(getAssumedRoles(), region, homeRegions),
-    ...(await checkSessionRoles(config, region)),
-  ];
+  const profiles = await parseKnownFiles({});
+  const checkAll = async (identity: DoctorFinding): Promise<readonly DoctorFinding[]> => {
+    const { finding, data } = await askMuster(config === undefined ? 'status' : 'may-deploy', region, connect);
+    const homeRegions = listHomeRegions(config, region, data);
+    return [
+      identity,
+      finding,
+      ...checkSignInRegions(profiles, process.env, homeRegions),
+      ...checkAssumedRoles(getAssumedRoles(), region, homeRegions),
+      ...(config === undefined ? [] : await checkSessionRoles(config, region)),
+    ];
+  };
   const findings = await readCallerIdentity(region).then(
     ({ arn }) => checkAll(checkIdentity(config, arn)),
     (error: unknown) => {
       const failure = bad('you', { ...describeIdentityFailure(error, region), means: NO_ACCESS_TEXT });
       // Each further call would fail for the same sign-in or proxy.
-      return findAccessProblem(error) === undefined ? checkAll(failure) : [failure, ...regionFindings];
+      return findAccessProblem(error) === undefined
+        ? checkAll(failure)
+        : [failure, ...checkSignInRegions(profiles, process.env, listHomeRegions(config, region))];
     },
   );
   return createDoctorReport(
     findings,
-    'without Slack, type npx --no-install muster status; docs/on-call/no-slack.md, section "Slack is down", has the rest',
+    `without Slack, type npx --no-install muster status --region ${region}; docs/on-call/no-slack.md, section "Slack is down", has the rest`,
+    config === undefined
+      ? ["whether you may approve, and the roles' trust policies (both need this deployment's muster.yaml)"]
+      : [],
   );
+}
+
+/** If neither the file nor Muster's status names the home regions, any region except Muster's may be one. */
+function listHomeRegions(
+  config: Config | undefined,
+  musterRegion: string,
+  status?: Partial<StatusData>,
+): readonly string[] {
+  if (config !== undefined) return Object.values(config.applications).map(({ home }) => home);
+  return status?.applications?.map(({ home }) => home.region) ?? REGIONS.filter((region) => region !== musterRegion);
 }
 
 const NO_ACCESS_TEXT = 'you can do nothing from the command line';
 
-function checkIdentity(config: Config, arn: string): DoctorFinding {
+function checkIdentity(config: Config | undefined, arn: string): DoctorFinding {
   const area = 'you';
+  // Muster itself refuses a caller whom the deployed file does not list, so the next check finds that.
+  if (config === undefined) return ok(area, `AWS says that you are ${arn}`);
   const person = findIdentity(config, arn);
   if (person === undefined) {
     const { sentence, next } = refuseUnknownPrincipal(config, arn);
@@ -56,17 +81,21 @@ function checkIdentity(config: Config, arn: string): DoctorFinding {
   return warn(area, { what: identityText, means: 'you may ask for an operation, and not approve one', todo });
 }
 
-/** Sends the read-only command `may-deploy`, to test the whole path through the URL to the function behind it. */
-async function checkMusterResponds(region: string, connect: () => Promise<MusterConnection>): Promise<DoctorFinding> {
+/** Sends a read-only command, to test the whole path through the URL to the function behind it. */
+async function askMuster(
+  text: string,
+  region: string,
+  connect: () => Promise<MusterConnection>,
+): Promise<{ readonly finding: DoctorFinding; readonly data?: object | undefined }> {
   try {
     const connection = await connect();
-    await sendForm(connection, encodeCommandForm({ text: 'may-deploy', triggerId: connection.createId() }));
-    return ok('Muster', `${connection.url.host} answers you`);
+    const { data } = await sendForm(connection, encodeCommandForm({ text, triggerId: connection.createId() }));
+    return { finding: ok('Muster', `${connection.url.host} answers you`), data };
   } catch (error) {
     if (!(error instanceof RemoteCommandError)) throw error;
-    const means = 'without Slack no one can move an application';
-    const todo = 'do what it says, then run npx --no-install muster doctor --break-glass again';
-    return bad('Muster', { what: `${error.message} (${region})`, means, todo });
+    const means = 'without Slack you cannot move an application';
+    const todo = 'do what it says, then run this command again';
+    return { finding: bad('Muster', { what: `${error.message} (${region})`, means, todo }) };
   }
 }
 

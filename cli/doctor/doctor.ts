@@ -9,7 +9,8 @@ import { findAccessProblem } from '../access/problems.ts';
 import { findSignInFailure } from '../access/sign-in.ts';
 import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { checkConfigAndPrintWarnings, readConfig } from '../config-file.ts';
-import { connectToMuster } from '../remote.ts';
+import { exists } from '../files.ts';
+import { connectToMuster, readDefaultRegion } from '../remote.ts';
 import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { checkApplications, isMusterAccount } from './applications.ts';
 import { checkBreakGlass, checkSessionRoles } from './break-glass.ts';
@@ -26,13 +27,14 @@ import { createSlackCaller } from './slack-api.ts';
 import { requestTestPage } from './test-page.ts';
 import { judgeApplications } from './verdicts.ts';
 
-const USAGE = `usage: muster doctor [--break-glass | --before-deploy | --page] [--config FILE] [--json]
+const USAGE = `usage: muster doctor [--break-glass | --before-deploy | --page] [options]
 
   Checks that everything that a promote needs exists, changes nothing, and names the next step.
   --break-glass    instead, check your access without Slack: who you are, whether Muster answers, and which regions your
                    sign-in needs
   --before-deploy  check only what muster.yaml names, and not the deployment, which may still differ: for pull requests
   --page           instead, ask the deployed Muster to page the person on call, as the incident muster-test
+  --region REGION  where Muster runs: with it, --break-glass and --page need no muster.yaml
   --config FILE    the configuration (default muster.yaml)
   --json           print one JSON object and nothing else
 
@@ -46,6 +48,7 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
         'break-glass': { type: 'boolean' },
         'before-deploy': { type: 'boolean' },
         page: { type: 'boolean' },
+        region: { type: 'string' },
         config: { type: 'string' },
         prefix: { type: 'string' },
         json: { type: 'boolean' },
@@ -63,17 +66,21 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
       console.log(values.json === true ? JSON.stringify(report) : formatDoctorReport(report));
       return report.ready ? 0 : 1;
     };
-    if (values.page === true) {
-      if (values['break-glass'] || values['before-deploy'])
-        throw new UsageError('--page cannot be combined with --break-glass or --before-deploy');
-      const config = await readConfig(file);
-      const { region } = toDeploymentTarget(config, prefix);
-      return printReport(await requestTestPage(() => connectToMuster({ region, prefix })), config);
+    if (values.page && (values['break-glass'] || values['before-deploy']))
+      throw new UsageError('--page cannot be combined with --break-glass or --before-deploy');
+    if (values.page || values['break-glass']) {
+      const config = await readConfigOfDeployment(values.config, values.region, prefix);
+      const region = values.region ?? (await readDefaultRegion(file));
+      const connect = () => connectToMuster({ region: values.region, config: file, prefix });
+      return printReport(
+        await (values.page ? requestTestPage(connect) : checkBreakGlass(config, region, connect)),
+        config,
+      );
     }
-    if (values['break-glass'] === true) {
-      const config = await readConfig(file);
-      return printReport(await runBreakGlassChecks(config, prefix), config);
-    }
+    if (values.region !== undefined)
+      throw new UsageError(
+        '--region needs --break-glass or --page: the other checks read their regions from muster.yaml',
+      );
     const configResult = checkConfigAndPrintWarnings(file);
     const exitCode = printReport(
       await runDoctor(configResult, file, prefix, values['before-deploy']),
@@ -83,9 +90,15 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
   });
 }
 
-async function runBreakGlassChecks(config: Config, prefix: string): Promise<DoctorReport> {
-  const { region } = toDeploymentTarget(config, prefix);
-  return checkBreakGlass(config, region, () => connectToMuster({ region, prefix }));
+/** Returns undefined if the user named no file and there is none, or if the file describes a Muster outside `region`. */
+async function readConfigOfDeployment(
+  file: string | undefined,
+  region: string | undefined,
+  prefix: string,
+): Promise<Config | undefined> {
+  if (file === undefined && !(await exists('muster.yaml'))) return undefined;
+  const config = await readConfig(file ?? 'muster.yaml');
+  return region === undefined || region === toDeploymentTarget(config, prefix).region ? config : undefined;
 }
 
 /** Runs all checks, in the order of the installation steps. */

@@ -30,12 +30,12 @@ const normalizeSpelling = (text: string): string => normalizeTypedName(text).rep
 
 /**
  * Returns the commands that the user may have meant, and the one or two typed words that were read as the command's
- * name.
+ * name. `words` follow the suggestion where the command alone would do the opposite of what was typed.
  */
 export function suggestCommands(
   commands: readonly string[],
-  [name = '', nextWord]: readonly string[],
-): { readonly typedName: string; readonly suggestions: readonly string[] } {
+  [name = '', nextWord, thirdWord]: readonly string[],
+): { readonly typedName: string; readonly suggestions: readonly string[]; readonly words: readonly string[] } {
   const bySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
@@ -43,10 +43,13 @@ export function suggestCommands(
     ...(commands.includes('rehearse') ? [] : ['rehearse', 'rehearsal'].map((word) => [word, ['drill']] as const)),
     ...(commands.includes('validate') ? ['check', 'lint'].map((word) => [word, ['validate']] as const) : []),
   ]);
-  const twoWordMatch = nextWord === undefined ? undefined : bySpelling.get(normalizeSpelling(`${name}${nextWord}`));
-  if (twoWordMatch !== undefined) return { typedName: `${name} ${nextWord}`, suggestions: twoWordMatch };
+  const joined = normalizeSpelling(`${name}${nextWord ?? ''}`);
+  const isTwoWords = nextWord !== undefined && bySpelling.has(joined);
+  const spelling = isTwoWords ? joined : (findNearestWord(normalizeSpelling(name), [...bySpelling.keys()]) ?? '');
+  const application = (isTwoWords ? thirdWord : nextWord)?.match(/^(?!off$)\w[\w-]{0,39}$/) ?? [];
   return {
-    typedName: name,
-    suggestions: bySpelling.get(findNearestWord(normalizeSpelling(name), [...bySpelling.keys()]) ?? '') ?? [],
+    typedName: isTwoWords ? `${name} ${nextWord}` : name,
+    suggestions: bySpelling.get(spelling) ?? [],
+    words: spelling === 'unmute' ? [...application, 'off'] : [],
   };
 }

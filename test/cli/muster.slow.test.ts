@@ -15,6 +15,8 @@ function muster(args: readonly string[], input = '') {
 test.each([
   [['prmote'], /there is no command 'prmote'; did you mean 'promote'\?$/],
   [['failover'], /there is no command 'failover'; did you mean 'promote'\?$/],
+  [['unmute', 'shop', '--json'], /did you mean 'mute shop off'\?$/],
+  [['doctor', '--region', 'us-west-2'], /--region needs --break-glass or --page/],
   [['promote', 'shop', '--dry-run'], /there is no --dry-run$/],
   [['doctor', '--confg', 'x'], /Unknown option '--confg'; did you mean '--config'\?$/],
   [['doctor', '--config', 'none.yaml'], /^muster doctor: there is no none\.yaml$/],

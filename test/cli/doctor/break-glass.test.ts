@@ -129,6 +129,18 @@ describe('muster doctor --break-glass', () => {
     });
   });
 
+  const listHomes = (region: string) => ({ data: { applications: [{ home: { region } }] } });
+  test.each([
+    ['home is the region of the sign-in', 200, listHomes('us-east-1'), ['ok', 'ok', 'warn']],
+    ['home is another region', 200, listHomes('eu-west-1'), ['ok', 'ok', 'ok']],
+    ['Muster refuses the caller', 403, { Message: 'Forbidden' }, ['ok', 'bad', 'warn']],
+  ])('without a file, doctor --break-glass goes by Muster’s answer: %s', async (_, status, answer, expected) => {
+    fakeAws({ GetCallerIdentity: { Account: '1', Arn: 'arn:aws:iam::111122223333:user/ana' } });
+    const { findings, verdict } = await checkBreakGlass(undefined, 'us-west-2', async () => connection(status, answer));
+    expect(findings.map((finding) => finding.status)).toEqual(expected);
+    expect(verdict.notChecked.join()).toContain('whether you may approve');
+  });
+
   test('doctor --break-glass fails an unlisted caller, an unreachable Muster and a lax trust policy', async () => {
     const gone = async () => {
       throw new RemoteCommandError('no answer', 'unanswered');

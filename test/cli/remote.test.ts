@@ -1,0 +1,21 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { remoteCommand } from '../../cli/remote.ts';
+import { fakeAws, no } from '../lambdas/aws.ts';
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+test.each([
+  ['may-deploy', 'shop', 'may-deploy shop us-east-1'],
+  ['take-out', 'shop slow', 'take-out shop us-east-1 slow'],
+  ['may-deploy', 'shop us-west-2', undefined],
+  ['status', 'shop', undefined],
+])('%s %s explains --region if Muster is not found there', async (name, words, example) => {
+  fakeAws({ GetFunctionUrlConfig: no('ResourceNotFoundException') });
+  const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
+  expect(await remoteCommand(name, [...words.split(' '), '--region', 'us-east-1'])).toBe(1);
+  const text = printed.mock.calls.join('\n');
+  expect(text).toContain('--region is where Muster runs');
+  expect(/write: (.*)/.exec(text)?.[1]).toBe(example);
+});
