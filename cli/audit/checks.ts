@@ -5,8 +5,8 @@ import {
   hasPassed,
   listNotChecked,
   type ReadinessCheck,
-  runCheckSafely,
 } from '../../core/checks/check.ts';
+import { runCheckInAnyMode } from '../../core/checks/run.ts';
 import { SERVICES_CHECK } from '../../core/compute/checks.ts';
 import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { hasDriver } from './observe.ts';
@@ -50,7 +50,7 @@ export async function runChecks(
   const { app } = context;
   const run = async (check: ReadinessCheck): Promise<readonly CheckOutcome[]> => {
     // As in `doctor --before-deploy`, each check itself leaves out what needs a deployed Muster.
-    const outcomes = await runCheckSafely(() => check.run({ ...context, isBeforeDeploy: true }));
+    const outcomes = await runCheckInAnyMode(check, { ...context, isBeforeDeploy: true });
     const omitted = isDiscovered ? [OMITTED_WARNINGS, FILE_WARNINGS] : [OMITTED_WARNINGS];
     return outcomes.filter((outcome) => !omitted.some((warnings) => isListed(warnings, toName(check), outcome)));
   };

@@ -8,8 +8,8 @@ import {
   listNotChecked,
   type ReadAws,
   type ReadinessCheck,
-  runCheck,
 } from '../../core/checks/check.ts';
+import { runCheck } from '../../core/checks/run.ts';
 import { formatCommonCause } from '../../core/checks/unanswered.ts';
 import { explainStandingHold } from '../../core/features/armed/decide.ts';
 import { listReadinessChecks } from '../../core/features/readiness/checks.ts';

@@ -1,3 +1,4 @@
+import { splitByEntrance } from '../base/config/entrances.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
 import { getMode, mayMove } from '../base/mode.ts';
@@ -46,10 +47,10 @@ function listResourceUses(app: ApplicationConfig): readonly ResourceUse[] {
     ...(app.caches ?? []).map(({ globalDatastore }) => use(`the Global Datastore ${globalDatastore}`, app.standby)),
     ...(app.drill?.isolate?.subnets ?? []).map((id) => use(`the subnet ${id}`, app.standby)),
     ...SIDES.flatMap((side) => [
-      {
-        ...use(`the listeners of ${app.traffic[side].target.toLowerCase()}`, app[side]),
+      ...splitByEntrance(app.traffic).map((entrance) => ({
+        ...use(`the listeners of ${entrance[side].target.toLowerCase()}`, app[side]),
         isChanged: (side === 'home' ? app.fence : app.listener) !== undefined,
-      },
+      })),
       ...listServicesOfKind(app, 'ecs').map((service) => ({
         ...use(`the tasks of the ECS cluster ${service[side].cluster}`, app[side]),
         isChanged: app.restartTasks,

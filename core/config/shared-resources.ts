@@ -2,6 +2,7 @@ import type { ApplicationConfig, Config } from '../base/config/schema.ts';
 import { SIDES } from '../base/side.ts';
 import type { DatabasePart } from '../data/database-rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { listForEachEntrance } from './entrances.ts';
 
 /** AWS resources that applications may share without a contradiction in `muster.yaml`. */
 export type SharedResourceKind =
@@ -52,14 +53,16 @@ const listReferences = (app: ApplicationConfig): readonly ResourceReference[] =>
 ];
 
 function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[] {
-  const { traffic, fence, listener, services } = app;
-  const balancers = SIDES.map(
-    (side): ResourceReference => ({
-      kind: 'load balancer',
-      name: traffic[side].target.toLowerCase(),
-      region: app[side],
-      path: ['traffic', side, 'target'],
-    }),
+  const { fence, listener, services } = app;
+  const balancers = listForEachEntrance(app, ({ traffic }) =>
+    SIDES.map(
+      (side): ResourceReference => ({
+        kind: 'load balancer',
+        name: traffic[side].target.toLowerCase(),
+        region: app[side],
+        path: ['traffic', side, 'target'],
+      }),
+    ),
   );
   const fenceListeners = (fence?.listeners ?? []).map(
     (name, index): ResourceReference => ({

@@ -1,5 +1,6 @@
 import type { DatabaseConfig } from '../base/config/schema.ts';
-import { type CheckContext, type CheckOutcome, type ReadinessCheck, runCheck } from '../checks/check.ts';
+import type { CheckContext, CheckOutcome, ReadinessCheck } from '../checks/check.ts';
+import { runCheck } from '../checks/run.ts';
 import { containerImagesCheck } from '../compute/container-images.ts';
 import { ec2ImagesCheck } from '../compute/ec2/checks/launch.ts';
 import { AURORA_HOME_CHECKS } from '../data/aurora-global/checks.ts';

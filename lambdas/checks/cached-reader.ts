@@ -102,7 +102,7 @@ export function createCachedReader({
       if (isReadError(error)) throw error;
       const failure = toCallFailure(error);
       if (failure.kind === 'refused') failureStreaks.delete(key);
-      else failureStreaks.set(key, (failureStreaks.get(key) ?? 0) + 1);
+      else if (!request.isIsolated) failureStreaks.set(key, (failureStreaks.get(key) ?? 0) + 1);
       throw toReadError(error, failure, {
         action,
         region,

@@ -1,7 +1,7 @@
 import type { Resolver } from 'node:dns/promises';
 import { normalizeHostName } from '../../core/aws/alias.ts';
 import type { Delegation } from '../../core/checks/check.ts';
-import { queryDns } from '../aws/web.ts';
+import { queryDns, resolveAddresses } from '../aws/web.ts';
 
 /** Returns the first answer of any resolver, or an empty list if none has one. */
 export const queryAnyResolver = <T>(
@@ -29,4 +29,17 @@ export async function findDelegations(
     }),
   );
   return delegations.filter(({ servers }) => servers.length > 0);
+}
+
+/** Returns true if a resolver has an address for the host, false if all answer that it has none, and otherwise undefined. */
+export async function isInPublicDns(
+  host: string,
+  resolvers: readonly string[],
+  timeout_ms = 3_000,
+): Promise<boolean | undefined> {
+  const answers = await Promise.all(
+    resolvers.map((resolver) => resolveAddresses(resolver, host, timeout_ms).catch(() => undefined)),
+  );
+  if (answers.some((addresses) => addresses !== undefined && addresses.length > 0)) return true;
+  return answers.includes(undefined) ? undefined : false;
 }

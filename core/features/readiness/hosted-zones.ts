@@ -1,9 +1,10 @@
 import * as v from 'valibot';
 import { type RecordSetSummary, ROUTE_53_REGION as region, summarizeRecordSet } from '../../aws/record-sets.ts';
+import { listFurtherEntrances } from '../../base/config/entrances.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { normalizeHostName } from '../../base/host-names.ts';
-import { type CheckContext, ignoreAbsent, type ReadAws, ReadError } from '../../checks/check.ts';
+import { type CheckContext, ignoreAbsent, type ReadAws, ReadError, toIsolatedReader } from '../../checks/check.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
 import { RecordSetsPage } from '../../traffic/read-records.ts';
 
@@ -51,7 +52,6 @@ export async function readHostedZones(
   const zones: HostedZone[] = [];
   const isUnrelated = (zone: ListedZone): boolean =>
     rank(zone) === 0 &&
-    zones.length > 0 &&
     !hosts
       .flatMap((host) => listTargets(zones, host, { region: app.standby, vpcIds: [] }))
       .some((host) => isInZone(host, zone.Name));
@@ -61,11 +61,19 @@ export async function readHostedZones(
     const calls = countPages(listedZone) + (listedZone.Config.PrivateZone ? 1 : 0);
     if (calls > callsLeft) continue;
     callsLeft -= calls;
-    const zone = await ignoreAbsent(readZone(read, listedZone)).catch((error: unknown) => {
-      // Ignore a denied read of an unrelated public zone, which another team may have restricted.
-      if (error instanceof ReadError && error.why === 'denied' && isUnrelated(listedZone)) return undefined;
-      throw error;
-    });
+    const isOnlyOfEntrance =
+      isUnrelated(listedZone) &&
+      listFurtherEntrances(app.traffic).some(({ hostedZoneId }) => hostedZoneId === listedZone.Id);
+    const zone = await ignoreAbsent(readZone(isOnlyOfEntrance ? toIsolatedReader(read) : read, listedZone)).catch(
+      (error: unknown) => {
+        // The checks of that entrance report the failed read. Here it would hold an armed promote.
+        if (error instanceof ReadError && isOnlyOfEntrance) return undefined;
+        // Ignore a denied read of an unrelated public zone, which another team may have restricted.
+        if (error instanceof ReadError && error.why === 'denied' && zones.length > 0 && isUnrelated(listedZone))
+          return undefined;
+        throw error;
+      },
+    );
     if (zone !== undefined) zones.push(zone);
   }
   return { zones, isComplete: zones.length === listed.length };

@@ -6,8 +6,8 @@ import {
   hasPassed,
   isArmingFinding,
   listNotChecked,
-  runCheck,
 } from '../../checks/check.ts';
+import { runCheck } from '../../checks/run.ts';
 import { isUnanswered } from '../../checks/unanswered.ts';
 import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
 import { getReadinessCheck } from './checks.ts';
@@ -44,11 +44,9 @@ export function applyCheckResults(
 ): Readiness {
   const findingsByKey = new Map<string, ReadinessFinding>();
   const passedIds: ReadinessCheckId[] = [];
-  const inconclusiveChecks = new Set<ReadinessCheckId>();
   for (const [id, outcomes] of results) {
     const problems = outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
     if (hasPassed(outcomes)) passedIds.push(id);
-    if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusiveChecks.add(id);
     for (const { place: _, ...problem } of problems) {
       const key = getFindingKey(problem);
       const { checks = [] } = findingsByKey.get(key) ?? {};
@@ -60,8 +58,11 @@ export function applyCheckResults(
       });
     }
   }
+  // A further entrance's failed read must not keep another entrance's solved finding open.
+  const listOutcomes = (finding: ReadinessFinding, id: ReadinessCheckId): readonly CheckOutcome[] =>
+    (results.get(id) ?? []).filter(({ entrance }) => entrance === undefined || entrance === finding.entrance);
   const isSkipped = (finding: ReadinessFinding, id: ReadinessCheckId): boolean =>
-    (results.get(id) ?? []).some(
+    listOutcomes(finding, id).some(
       (outcome) =>
         outcome.verdict === 'pass' &&
         outcome.skippedIdPrefix !== undefined &&
@@ -70,8 +71,9 @@ export function applyCheckResults(
   // A read without an answer ends its check early, and so may hide a lasting unknown result, such as a denied read.
   const mayBeHidden = (finding: ReadinessFinding, id: ReadinessCheckId): boolean =>
     finding.verdict === 'unknown'
-      ? !isUnanswered(finding) && (results.get(id) ?? []).some((one) => one.verdict === 'unknown' && isUnanswered(one))
-      : inconclusiveChecks.has(id) || isSkipped(finding, id);
+      ? !isUnanswered(finding) &&
+        listOutcomes(finding, id).some((one) => one.verdict === 'unknown' && isUnanswered(one))
+      : listOutcomes(finding, id).some(({ verdict }) => verdict === 'unknown') || isSkipped(finding, id);
   const carriedOver = previousState.findings.filter(
     (finding) => !findingsByKey.has(getFindingKey(finding)) && finding.checks.some((id) => mayBeHidden(finding, id)),
   );

@@ -1,6 +1,6 @@
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import type { ReadinessFinding } from '../../engine/readiness.ts';
+import { isOfFurtherEntrance, type ReadinessFinding } from '../../engine/readiness.ts';
 import { hasRegionAnswered, type Placement } from '../../plan/placement.ts';
 import { DEAD_ADDRESS_FINDING_ID } from '../../traffic/dead-address.ts';
 
@@ -17,8 +17,9 @@ export function findRecordObstacles(
   findings: readonly ReadinessFinding[],
   placement: Placement | undefined,
 ): RecordObstacles {
-  const dead = findings.find(({ id }) => id === DEAD_ADDRESS_FINDING_ID);
-  const isUnmovable = findings.some(({ id, verdict }) => verdict === 'fail' && id.split(' ')[0] === 'not-movable');
+  const mainFindings = findings.filter((finding) => !isOfFurtherEntrance(finding));
+  const dead = mainFindings.find(({ id }) => id === DEAD_ADDRESS_FINDING_ID);
+  const isUnmovable = mainFindings.some(({ id, verdict }) => verdict === 'fail' && id.split(' ')[0] === 'not-movable');
   // The planner accepts a promote if it cannot read the records.
   const mayRoute53BeLost = home === ROUTE_53_REGION && !(placement && hasRegionAnswered(placement, home));
   return {

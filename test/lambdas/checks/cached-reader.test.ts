@@ -60,3 +60,16 @@ test('a list is unread if a later page fails', async () => {
   );
   await expect(read(REQUEST)).rejects.toMatchObject({ why: 'silent' });
 });
+
+test.each([
+  [true, true],
+  [false, false],
+])('after unanswered calls with isIsolated %s, the service is still asked: %s', async (isIsolated, isAsked) => {
+  const { read, countCalls } = openReader(() =>
+    Promise.reject(Object.assign(new Error('late'), { name: 'TimeoutError' })),
+  );
+  for (const Id of [1, 2])
+    await expect(read({ ...REQUEST, input: { Id }, isIsolated })).rejects.toThrow('does not answer');
+  await expect(read(REQUEST)).rejects.toThrow('does not answer');
+  expect(countCalls()).toBe(isAsked ? 3 : 2);
+});

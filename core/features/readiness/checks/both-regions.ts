@@ -101,7 +101,7 @@ export const lostStandbyCheck: ReadinessCheck = {
 export const servesCheck: ReadinessCheck = {
   ...ROUTING_CHECK,
   why: 'Without serves: both, a promote starts the tasks of one region for all users, and no one is paged for the region that Muster’s resolvers do not lead to.',
-  run: async ({ app, read, isIntendedInStandby }) => {
+  run: async ({ app, read, isIntendedInStandby, wholeTraffic }) => {
     const { home, traffic } = app;
     if (servesBoth(app) || !hasZone(traffic) || !canRouteToBoth(traffic)) return [];
     if (isIntendedInStandby === true) return [skip('serves-both')];
@@ -112,7 +112,9 @@ export const servesCheck: ReadinessCheck = {
           warn(
             'serves-both',
             what,
-            'set serves: both and traffic.standbyCheckId in muster.yaml (docs/guides/both-regions.md)',
+            wholeTraffic
+              ? `let it send all users to ${home}: serves: both does not work with traffic.entrances`
+              : 'set serves: both and traffic.standbyCheckId in muster.yaml (docs/guides/both-regions.md)',
           ),
         ]
       : [];

@@ -1,11 +1,21 @@
 import { hasSharedAddresses } from '../../../aws/alias.ts';
+import { splitByEntrance } from '../../../base/config/entrances.ts';
 import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
 import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { normalizeHostName } from '../../../base/host-names.ts';
 import { mayDeleteDatabase, mayMove } from '../../../base/mode.ts';
-import { checkEach, checkEachSide, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
+import {
+  checkEach,
+  checkEachSide,
+  fail,
+  markNotChecked,
+  PASS,
+  type ReadinessCheck,
+  warn,
+} from '../../../checks/check.ts';
+import { readPair } from '../../../checks/comparison.ts';
 import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
-import { findTargetBalancer } from '../../../checks/load-balancers.ts';
+import { findTargetBalancer, readAppBalancers } from '../../../checks/load-balancers.ts';
 import { getDatabaseRules } from '../../../data/kinds.ts';
 import { readTrafficRecords } from '../../../traffic/read-records.ts';
 import { ROUTING_CHECK } from '../../../traffic/record-sets-check.ts';
@@ -30,6 +40,37 @@ export const targetBalancersCheck: ReadinessCheck = {
       const fix = `fix traffic.${side}.target in muster.yaml, unless it is a Classic Load Balancer or in another account`;
       return warn(`absent ${target}`, `there is no load balancer ${target} in the application’s account`, fix);
     }),
+};
+
+/** Checks that an entrance's two targets lead to the same service. With several entrances, they are easily exchanged. */
+export const targetPairCheck: ReadinessCheck = {
+  ...TARGETS_CHECK,
+  why: 'After a move, the users of this name would reach another service.',
+  run: async (context) => {
+    if (context.wholeTraffic === undefined) return [];
+    const { services, traffic } = context.app;
+    const {
+      home: [homeTarget, ...atHome],
+      standby: [standbyTarget, ...inStandby],
+    } = await readPair((side) => readAppBalancers(context, side));
+    const served = services.flatMap(({ name }, index) => {
+      const balancer = inStandby[index];
+      return homeTarget && balancer && atHome[index]?.LoadBalancerArn === homeTarget.LoadBalancerArn
+        ? [{ name, balancer }]
+        : [];
+    });
+    const [first] = served;
+    if (first === undefined || standbyTarget === undefined)
+      return [markNotChecked(`whether both targets of ${traffic.record} lead to the same service`)];
+    if (served.some(({ balancer }) => balancer.LoadBalancerArn === standbyTarget.LoadBalancerArn)) return [PASS];
+    return [
+      fail(
+        `other-service ${traffic.standby.target}`,
+        `${traffic.record} reaches the service ${first.name} at home, but its standby target, ${standbyTarget.label}, does not lead to that service`,
+        `write ${first.balancer.DNSName} in traffic.standby.target in muster.yaml, or correct the standby’s target group of ${first.name}`,
+      ),
+    ];
+  },
 };
 
 export const targetGroupsCheck: ReadinessCheck = {
@@ -66,8 +107,10 @@ export const regionHeaderCheck: ReadinessCheck = {
   title: 'A header that names the region',
   why: 'Muster cannot see that users of a planned move have arrived, and asks people.',
   run: async ({ app: { traffic, verify } }) => {
-    const { target } = traffic.standby;
-    if (verify.regionHeader !== undefined || !hasSharedAddresses(target)) return [];
+    const target = splitByEntrance(traffic)
+      .map(({ standby }) => standby.target)
+      .find(hasSharedAddresses);
+    if (verify.regionHeader !== undefined || target === undefined) return [];
     const fix = 'let the application name its region in a response header, and name that header in verify.regionHeader';
     return [warn(target, `${target} has shared addresses, and verify.regionHeader is not set`, fix)];
   },

@@ -1,0 +1,74 @@
+import { splitAppByEntrance } from '../base/config/entrances.ts';
+import { withManualAdvice } from '../base/manual-advice.ts';
+import { PER_ENTRANCE_CHECK_IDS } from '../base/readiness-ids.ts';
+import {
+  addPlace,
+  type CheckContext,
+  type CheckOutcome,
+  type ReadinessCheck,
+  runCheckSafely,
+  toIsolatedReader,
+} from './check.ts';
+
+/** Runs a check, and returns only fixes that the application's mode allows. Never rejects. */
+export const runCheck = async (check: ReadinessCheck, context: CheckContext): Promise<readonly CheckOutcome[]> =>
+  withManualAdvice(await runCheckInAnyMode(check, context), context.appName, context.app);
+
+/** Runs a check of names or load balancers once for each entrance, and any other check once. Never rejects. */
+export const runCheckInAnyMode = (
+  { id, run }: ReadinessCheck,
+  context: CheckContext,
+): Promise<readonly CheckOutcome[]> =>
+  id !== null && PER_ENTRANCE_CHECK_IDS.includes(id)
+    ? checkEachEntrance(context, run)
+    : runCheckSafely(() => run(context));
+
+/**
+ * Evaluates each entrance as if it were the only one, and marks the outcomes of further entrances. A finding that the
+ * main entrance also has is reported only for the main entrance.
+ */
+export async function checkEachEntrance(
+  context: CheckContext,
+  evaluate: ReadinessCheck['run'],
+): Promise<readonly CheckOutcome[]> {
+  const [mainApp = context.app, ...furtherApps] = splitAppByEntrance(context.app);
+  if (furtherApps.length === 0) return runCheckSafely(() => evaluate(context));
+  const { traffic: wholeTraffic, listener } = context.app;
+  const mainOutcomes = await runCheckSafely(() => evaluate({ ...context, app: mainApp, wholeTraffic }));
+  const mainFindings = new Set(
+    mainOutcomes.filter(({ verdict }) => verdict !== 'pass').map((one) => JSON.stringify(one)),
+  );
+  const read = toIsolatedReader(context.read);
+  // A drill's record is in the main entrance's zone. The `listener` may belong to any entrance's load balancer.
+  const pending = furtherApps.map(async ({ drill: _drill, ...settings }, index) => {
+    const app = { ...settings, ...(listener && { listener }) };
+    const outcomes = await runCheckSafely(() =>
+      evaluate({ ...context, app, wholeTraffic, read, endpointAnswers: undefined }),
+    );
+    return outcomes
+      .filter((outcome) => !mainFindings.has(JSON.stringify(outcome)))
+      .map((outcome) => markEntrance(outcome, app.traffic.record, index));
+  });
+  return [...mainOutcomes, ...(await Promise.all(pending)).flat()];
+}
+
+/** Matches the section of each key of muster.yaml that a further entrance has for itself. */
+const OWN_KEY_PATTERN =
+  /(?<![\w.-])(traffic(?=\.(record|names|home|standby|hostedZoneId|zoneRole|ipv6|routing)\b)|verify(?=\.healthUrl\b))/g;
+
+function markEntrance(outcome: CheckOutcome, entrance: string, index: number): CheckOutcome {
+  if (outcome.verdict === 'pass') return { ...outcome, entrance };
+  const toOwnKeys = (text: string): string => text.replaceAll(OWN_KEY_PATTERN, `traffic.entrances.${index}`);
+  const { id, what, fix, key } = outcome;
+  return addPlace(
+    { partKind: 'traffic' },
+    {
+      ...outcome,
+      entrance,
+      id: `${id} for ${entrance}`,
+      what: toOwnKeys(what.includes(entrance) ? what : `${entrance}: ${what}`),
+      fix: toOwnKeys(fix),
+      ...(key !== undefined && { key: toOwnKeys(key) }),
+    },
+  );
+}
