@@ -66,7 +66,7 @@ const CLOSING_RULES = { ...INTERNAL_RULES, alwaysRuns: true } as const;
 export const STEP_RULES = {
   'await-sync': {
     ...DEFAULT_RULES,
-    title: 'Wait until the data is in step',
+    title: 'Wait for replication',
     noSkipReason: 'a planned move to a database that does not follow would be refused, or wait with users cut off',
   },
   'check-buckets': { ...DRILL_CHECK_RULES, title: 'Check S3 replication' },
@@ -80,7 +80,12 @@ export const STEP_RULES = {
     title: 'Delete the old database',
     noSkipReason: 'AWS makes a database follow the writer only by creating it, and the old one has its name',
   },
-  'early-traffic': { ...DEFAULT_RULES, title: 'Lead users early', skipNeedsSecondPerson: false, isRolledBack: true },
+  'early-traffic': {
+    ...DEFAULT_RULES,
+    title: 'Move the traffic early',
+    skipNeedsSecondPerson: false,
+    isRolledBack: true,
+  },
   fence: { ...DEFAULT_RULES, title: 'Fence the old region', isRolledBack: true },
   'health-checks': { ...DRILL_CHECK_RULES, title: 'Ask the standby ten times' },
   // The pause lasts long enough for FIS to end even the longest experiment.
@@ -124,7 +129,7 @@ export const STEP_RULES = {
   'restart-tasks': { ...DEFAULT_RULES, title: 'Restart the tasks', skipNeedsSecondPerson: false },
   'restore-infrastructure-code': {
     ...DEFAULT_RULES,
-    title: 'Restore the infrastructure code',
+    title: 'Check the infrastructure code',
     pauseTimeout_minutes: 30,
   },
   'scale-out': { ...DEFAULT_RULES, title: 'Scale out', isRolledBack: true },
@@ -138,7 +143,7 @@ export const STEP_RULES = {
   'smoke-tests': { ...DRILL_CHECK_RULES, title: 'Run the smoke tests' },
   'snapshot-stale': {
     ...DEFAULT_RULES,
-    title: 'Keep the old database',
+    title: 'Snapshot the old database',
     noSkipReason: 'the old database is deleted afterwards, and what only it has would be lost',
   },
   'stop-writes': { ...DEFAULT_RULES, title: 'Stop writes in the old region', isRolledBack: true },

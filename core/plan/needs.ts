@@ -54,11 +54,13 @@ const SOURCE_NEED_TEXTS = {
   compute: 'its APIs (Muster stops the services there first)',
 } as const;
 
-/**
- * Describes the APIs that the plan needs in its source region, or returns undefined. Route 53 is omitted, because the
- * plan's notices cover it.
- */
+/** Returns the APIs that the plan needs in its source region. Route 53 is omitted, because the plan's notices cover it. */
+export const listSourceRegionApis = (plan: Plan): readonly (keyof typeof SOURCE_NEED_TEXTS)[] =>
+  listDatabaseAndComputeNeeds(plan).flatMap(({ api, region }) =>
+    region === plan.from && api !== 'route-53' ? [api] : [],
+  );
+
 export const formatSourceRegionDependencies = (plan: Plan): string | undefined =>
-  listDatabaseAndComputeNeeds(plan)
-    .flatMap(({ api, region }) => (region === plan.from && api !== 'route-53' ? SOURCE_NEED_TEXTS[api] : []))
+  listSourceRegionApis(plan)
+    .map((api) => SOURCE_NEED_TEXTS[api])
     .join(' and ') || undefined;

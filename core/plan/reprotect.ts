@@ -97,7 +97,7 @@ function buildReprotectFacts(
       `The new database in ${app[side]} follows the writer in ${app[getOtherSide(side)]}.`,
       ...(rebuild.stale === null
         ? []
-        : ['Only the snapshot keeps the writes that the old database alone has. Muster does not merge them.']),
+        : ['Unreplicated writes in the old database survive only in a snapshot. Muster does not merge them.']),
     ],
   };
 }

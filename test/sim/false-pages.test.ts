@@ -35,7 +35,7 @@ test('a database that needs repair pages only once its writes fail', async () =>
   const failures = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
     await story.begin('home-database-needs-repair');
     await expectRepairWithoutPage(story, 'takes writes, but needs repair (incompatible-network)');
-    expect(await story.look('promote shop')).toMatch(/needs repair.*\(planned\) \(proposed\)/s);
+    expect(await story.look('promote shop')).toMatch(/needs repair.*(Switchover|replica) \(recommended\)/s);
     await story.begin('its writes fail', showHomeStatus('incompatible-network'));
     await story.wait(3);
     expect(story.pages.join()).toContain('shop is down');

@@ -66,11 +66,12 @@ test('the to-do items of a promote and its failback stay in the status until dis
   expect(read['promote']).toContain(
     'there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
   );
-  const deadline = /^\*By .* UTC:\* restore a backup, or you cannot list the lost rows\. Details shows how\.$/m;
+  const deadline =
+    /^\*By .* UTC:\* to list lost rows, restore a temporary database copy\. Production is untouched\. See Details\.$/m;
   expect(read['promote']).toMatch(deadline);
   expect(read['promote']?.split(/\s+/).length).toBeLessThanOrEqual(90);
   expect(read['details']).toMatch(/aws ecs update-service.*infrastructure code.*muster-rescue-\*.*In AWS’s console/s);
-  expect(read['status']).toMatch(/restore a backup.*dismiss shop backup/);
+  expect(read['status']).toMatch(/restore a temporary database copy.*dismiss shop backup/);
   expect(read['failback']).not.toContain('When you have time');
   expect(read['report']).toContain('*Targets:*');
   expect(read['steps']).toContain('rds:SwitchoverGlobalCluster');

@@ -143,7 +143,7 @@ test('after a promote, /dr status begins with the region that serves users', asy
     [
       expect.stringMatching(/^\*shop serves users from us-west-2,\* its standby, since \d\d:\d\d UTC\.$/),
       'us-east-1 does not answer.',
-      expect.stringMatching(/^\*By .*restore a backup, or you cannot list the lost rows/),
+      expect.stringMatching(/^\*By .*to list lost rows, restore a temporary database copy/),
       expect.stringMatching(/there is no standby\. Do not use us-east-1, and do not apply your infrastructure code\.$/),
       '[Details] [Share in the channel]',
     ],

@@ -19,7 +19,7 @@ export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result
     notices: STATES_WITH_NOTICE.has(homeState.state) ? [`${homeState.why}.`] : [],
     warnings: [
       ...(homeState.state === 'stale'
-        ? ['Only the snapshot keeps the writes that home’s old database alone has. Muster does not merge them.']
+        ? ['Unreplicated writes in home’s old database survive only in a snapshot. Muster does not merge them.']
         : []),
       ...(homeState.state !== 'home-writes' && facts.database?.known === true && isStandalone(facts.database.value)
         ? [

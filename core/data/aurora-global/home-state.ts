@@ -108,7 +108,7 @@ function evaluateReplication(
   return {
     state: 'resynchronising',
     home: homeCluster,
-    why: `${homeCluster.arn} is not in step yet: ${details.join('; ')}`,
+    why: `${homeCluster.arn} has not caught up yet: ${details.join('; ')}`,
   };
 }
 

@@ -61,7 +61,7 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
   const warnings = [
     ...(keptReplica ? warnOfSettings(app, standbyInstance, keptReplica) : []),
     ...(rebuild?.stale
-      ? ['Only the snapshot keeps the writes that home’s old database alone has. Muster does not merge them.']
+      ? ['Unreplicated writes in home’s old database survive only in a snapshot. Muster does not merge them.']
       : []),
     ...(isWriterHome
       ? []

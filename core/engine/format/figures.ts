@@ -18,22 +18,22 @@ export function getDowntimeRange(outage: Outage): Required<Pick<Outage, 'least_s
   return { least_s, most_s };
 }
 
-/** Returns `about 8 min 26 s`, `at most 1 min 22 s`, `at least 5 min 58 s` or `23 to 116 min`. */
+/** Returns `7 to 10 min`, `at most 1 min 22 s` or `at least 5 min 58 s`. An estimate without a range gets "about". */
 export function formatDowntime(outage: Outage): string {
   const { least_s, most_s } = getDowntimeRange(outage);
   if (most_s === null) return `at least ${formatDuration(Math.floor(least_s))}`;
   if (outage.isUnseen) return 'no interruption seen';
   if (outage.bound === 'at-most' || least_s === 0) return formatUpperBound(most_s);
-  if (outage.bound === 'seen' && most_s <= 2 * least_s) return `about ${formatDuration(getTotalOutage_s(outage))}`;
-  return outage.bound === 'seen' || least_s < 60
+  if (outage.bound === 'seen' && least_s === most_s) return `about ${formatDuration(most_s)}`;
+  return least_s < 60
     ? formatDurationRange([least_s, most_s])
     : `${Math.floor(least_s / 60)} to ${Math.ceil(most_s / 60)} min`;
 }
 
-/** Returns `what us-east-1 took from 03:09 to 03:27 UTC (about 18 min)`. */
+/** Returns `the writes to us-east-1 from 03:09 to 03:27 UTC (about 18 min)`. */
 export function formatExcessLoss(region: string, { since, until }: ExcessLoss): string {
   const span_min = Math.max(1, Math.ceil((Date.parse(until) - Date.parse(since)) / 60_000));
-  return `what ${region} took from ${since.slice(11, 16)} to ${until.slice(11, 16)} UTC (about ${formatDuration(span_min * 60)})`;
+  return `the writes to ${region} from ${since.slice(11, 16)} to ${until.slice(11, 16)} UTC (about ${formatDuration(span_min * 60)})`;
 }
 
 /** Returns the replication lag as an estimate of a forced move's data loss, or undefined if the lag cannot indicate it. */

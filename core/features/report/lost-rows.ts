@@ -22,7 +22,7 @@ export function listLostRowsInstructions(operation: Operation, omitsParameterGro
   const account = app?.account === undefined ? '' : ` for the account ${app.account.id}`;
   const usage = `Paste each block into bash, with your own AWS credentials${account}. If a wait times out, paste the block again. Point no application at a copy.`;
   const restoreOld = {
-    text: `Restore the old writer when ${promotion.home.region} is back. ${old.explanation}`,
+    text: `Restore a copy of the old writer when ${promotion.home.region} is back. ${old.explanation}`,
     commands: stopAtFirstError(old.restoreCommands),
   };
   const backup = findBaseBackup(operation);
@@ -71,7 +71,7 @@ function formatDeadline({ expiresAt, mayExpireEarlier }: BaseBackup, retention_d
     retention_days === undefined
       ? 'it expires with the backup retention, which may be only 1 day'
       : `it expires with the backup retention of ${formatCount(retention_days, 'day')}`;
-  return `Restore the base ${mayExpireEarlier ? 'now' : `before ${formatUtc(expiresAt)}`}: ${retention}.`;
+  return `Restore a copy of the base ${mayExpireEarlier ? 'now' : `before ${formatUtc(expiresAt)}`}: ${retention}.`;
 }
 
 const explainSelectionByTime = ({ copiedUntil }: ForcedPromotion): string =>

@@ -86,7 +86,7 @@ function formatDatabaseLoss(operation: MeasuredOperation, style: LossStyle): str
 }
 
 /**
- * Returns, for example, `Users could not write for about 8 min 26 s (since 03:00:10 UTC): deciding 2:32, approval 0:54,
+ * Returns, for example, `Users could not write for 7 to 10 min (..., since 03:00:10 UTC): deciding 2:32, approval 0:54,
  * AWS 4:52, Muster 0:08`.
  */
 export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): string {
@@ -106,8 +106,8 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
   const start = `Users could not write for ${totalText}`;
   if (bound === 'at-most') return `${start} (${sinceText})`;
   if (bound === 'seen') {
-    const rangeText =
-      most_s != null && totalText.startsWith('about') ? `${formatDurationRange([least_s, most_s])}, ` : '';
+    const isRounded = most_s != null && least_s >= 60 && least_s < most_s;
+    const rangeText = isRounded ? `${formatDurationRange([least_s, most_s])}, ` : '';
     return `${start} (${rangeText}${sinceText}): ${breakdownText}`;
   }
   return most_s == null

@@ -3,6 +3,7 @@ import { context, type Message, quoteText, SLACK_LIMITS } from '../../engine/for
 import { formatMethodClause, formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage } from './decision.ts';
+import { CUT_EFFECTS_BLOCK_ID } from './pause-effects.ts';
 import { findOpenApproval, formatApproveAloneHint, formatPersonName, formatPersonNames, type Phase } from './state.ts';
 
 const DETAILS_HINT = 'Details are in the thread.';
@@ -42,7 +43,7 @@ const FOOTER_START_PATTERN = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;
 
 /**
  * Appends a note to a message. A request for a decision has no row to spare, so there the note replaces the footer's
- * time, its hint, and any earlier note.
+ * time, its hint, any earlier note, and the explanations below the buttons.
  */
 export function withFootnote({ text, blocks }: Message, note: string): Message {
   const asksForDecision = blocks.some(
@@ -56,7 +57,8 @@ export function withFootnote({ text, blocks }: Message, note: string): Message {
   if (footerStart === undefined)
     return { text, blocks: [...blocks.slice(0, SLACK_LIMITS.messageBlocks - 1), context(note)] };
   const shortFooter = footerStart.replace(` ${DETAILS_HINT}`, '').replace('\n', ' ');
-  return { text, blocks: [...blocks.slice(0, -1), context(`${shortFooter} · ${note}`)] };
+  const keptBlocks = blocks.slice(0, -1).filter(({ block_id }) => block_id !== CUT_EFFECTS_BLOCK_ID);
+  return { text, blocks: [...keptBlocks, context(`${shortFooter} · ${note}`)] };
 }
 
 /** Returns the requester, the approvers and the plan for a notification's text. Empty unless an approval is open. */

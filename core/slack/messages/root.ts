@@ -20,6 +20,7 @@ import { listStepLinkTexts } from './console-links.ts';
 import { renderEndButtons, renderEndNotification, renderUnfoldedSection, summarizeEnd } from './end-summary.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';
 import { listPageFailureLines } from './page-failure.ts';
+import { renderCutEffects } from './pause-effects.ts';
 import { listApplicableSteps } from './progress.ts';
 import {
   formatNextDecisions,
@@ -55,13 +56,18 @@ export function renderRootMessage(
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
   const pageFailureLines = listPageFailureLines(operation);
   const spareRows =
-    MAX_SCREEN_ROWS - countScreenRows([title, ...topLines, ...pageFailureLines], 'desktop') - countButtonRows(buttons);
-  const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows);
+    MAX_SCREEN_ROWS -
+    countScreenRows([`# ${title}`, ...topLines, ...pageFailureLines], 'desktop') -
+    countButtonRows(buttons);
+  const footerRows = countScreenRows([...formatNextDecisions(operation, phase), formatPlanIds(operation)], 'desktop');
+  const effects = renderCutEffects(operation, phase, topLines, spareRows - footerRows);
+  const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows - effects.rowCount);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
     withClaims((end ? renderUnfoldedSection : section)(topLines.join('\n')), getRootMessageClaims(operation, phase)),
     ...(end?.advice ?? []).map(renderUnfoldedSection),
     ...buttons,
+    ...effects.blocks,
     ...pageFailureLines.map((line) => section(line)),
     ...nextDecisionLines.map((line) => context(line)),
     ...(phase.phase === 'ended'
@@ -154,10 +160,14 @@ function renderPauseBlocks(operation: Operation, config: Config, phase: Phase, m
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
   const spareRows =
     MAX_SCREEN_ROWS - countScreenRows([`# ${title}`, ...addChannelHint(lines)], 'desktop') - countButtonRows(buttons);
-  const links = listPauseLinkTexts(operation, phase).find((text) => countScreenRows([text], 'desktop') <= spareRows);
+  const effects = renderCutEffects(operation, phase, topLines, spareRows);
+  const links = listPauseLinkTexts(operation, phase).find(
+    (text) => countScreenRows([text], 'desktop') <= spareRows - effects.rowCount,
+  );
   return [
     renderUnfoldedSection([`*${title}*`, ...lines].join('\n')),
     ...mergeButtonRows(buttons),
+    ...effects.blocks,
     ...(links === undefined ? [] : [context(links)]),
   ];
 }

@@ -17,12 +17,12 @@ const listViews = (promote: Operation, now: string): string[] => [
 ];
 
 test.each([
-  [{ backupRetention_days: 1 }, FRIDAY, /By .*2026-11-21 23:13:00 UTC\W+restore a backup/],
+  [{ backupRetention_days: 1 }, FRIDAY, /By .*2026-11-21 23:13:00 UTC\W+to list lost rows/],
   [{ backupRetention_days: 7 }, MONDAY, /By .*2026-11-27 23:13:00 UTC/],
   [{ backupRetention_days: 1 }, MONDAY, /lost rows has expired/],
   [{ backupRetention_days: 1, engine: 'postgres' }, MONDAY, /lost rows may have expired/],
   [{}, MONDAY, /lost rows may have expired/],
-  [{ by: null, copiedUntil: null }, FRIDAY, /As soon as you can\W+restore a backup/],
+  [{ by: null, copiedUntil: null }, FRIDAY, /As soon as you can\W+to list lost rows/],
 ])('every view of the end names the backup’s deadline (%o at %s)', (data, now, expected) => {
   for (const text of listViews(buildPromote({ data }), now)) expect(text).toMatch(expected);
 });

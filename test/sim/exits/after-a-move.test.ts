@@ -10,7 +10,7 @@ test('status advises no reprotect during a failback, and the plan after a reprot
     await story.attendUntil(({ steps }) => steps.has('recreate-home'));
     const status = await story.look('status shop');
     expect(status).toContain('A failback is under way');
-    expect(status).not.toContain('get a standby');
+    expect(status).not.toContain('build a standby');
     await story.people.attend('approve', 60);
     await story.wait(2);
     expect((await story.run('reprotect shop'))?.ended?.outcome).toBe('succeeded');

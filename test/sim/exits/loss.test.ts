@@ -30,7 +30,7 @@ function expectBoundedLoss(story: Story): Operation | undefined {
 function expectTrueSpan(story: Story, slack_min: number): void {
   const { lost_min } = measureWrites(story);
   const [span = 'no span', minutes] =
-    /what us-east-2 took from .{14} UTC \(about (\d+) min\)/.exec(story.readSlack()) ?? [];
+    /the writes to us-east-2 from .{14} UTC \(about (\d+) min\)/.exec(story.readSlack()) ?? [];
   expect(story.readSlack()).toContain(
     `${span}. The total is unknown. To list them: \`npx --no-install muster lost-rows\``,
   );
@@ -72,7 +72,7 @@ test('grey: Muster proposes the failover if nearly all users fail, and a planned
     await story.begin('home-fails-90-percent');
     await story.begin('home-apis-half-fail');
     await story.wait(5);
-    expect(await story.ask('promote shop')).toContain('Promote the replica by force (proposed)');
+    expect(await story.ask('promote shop')).toContain('Promote the replica by force (recommended)');
     await approveEach(story, 0, 20);
     expectBoundedLoss(story);
   }));

@@ -26,7 +26,7 @@ test.each([
     buildShape([database, compute, 'record']),
     async (story) => {
       await leaveLostHome(story, how);
-      expect(story.readSlack()).toContain('restore a backup, or you cannot list the lost rows');
+      expect(story.readSlack()).toContain('to list lost rows, restore a temporary database copy');
       story.setHomeServes(true);
       const disconnect = await story.begin('old-clients', OLD_CLIENTS);
       await story.wait(5);
@@ -34,7 +34,7 @@ test.each([
         `aws rds stop-db-${part} --region us-east-2 --db-${part}-identifier shop-a`,
       );
       const status = await story.look('status shop');
-      expect(status).toMatch(/top the clients that still use the old database.*restore a backup/s);
+      expect(status).toMatch(/top the clients that still use the old database.*restore a temporary database copy/s);
       expect(status).not.toContain('no hurry');
       await story.wait(1);
       if (compute === 'no-compute') {

@@ -45,7 +45,7 @@ test('in a partial outage, the promote dialog shows how many checks pass in each
     for (let nth = 0; nth < 3; nth += 1) expect(await story.look('promote shop')).not.toContain('plan has changed');
     const dialog = await story.ask('promote shop');
     expect(dialog).toMatch(counts);
-    expect(dialog).toContain('RDS (working now)');
+    expect(dialog).toContain('A switchover needs RDS in us-east-2 (working now)');
     expect(dialog).toContain('a rollback may be faster');
     await story.wait(0.5);
     expect(story.readSlack()).toMatch(counts);

@@ -26,12 +26,12 @@ describe('an outage in which a health check has already moved users', () => {
       await story.wait(4);
       expect(story.readUsers()).toEqual(['us-west-2 ok>us-east-2']);
       const dialog = await story.look('take-out shop us-east-2');
-      expect(dialog).toContain('Do not move (proposed)');
+      expect(dialog).toContain('Do not move (recommended)');
       expect(dialog).toMatch(/Users are served from us-west-2 already.* Add capacity in us-west-2: web runs 3 of 6/);
       expect(await story.look('status shop')).toContain('us-west-2 serves its users, so do not move');
 
       await story.begin('home-database-reboots');
-      expect(await story.look('promote shop')).toContain('Failover by force (proposed)');
+      expect(await story.look('promote shop')).toContain('Failover by force (recommended)');
     });
     expect(broken).toEqual([]);
   });
@@ -48,7 +48,7 @@ describe('an outage in which a health check has already moved users', () => {
       expect([story.listOperations(), story.readUsers()]).toEqual([[], ['us-west-2 ok>us-east-2']]);
       expect(story.readSlack()).toContain('the database in us-east-2 still takes users’ writes');
       expect(story.readSlack()).toContain('shop serves users again');
-      expect(await story.look('promote shop')).toContain('Do not move (proposed)');
+      expect(await story.look('promote shop')).toContain('Do not move (recommended)');
     });
     expect(broken).toEqual([]);
   });
@@ -57,7 +57,7 @@ describe('an outage in which a health check has already moved users', () => {
     const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'failover']), async (story) => {
       await story.begin('home-answers-503');
       await story.begin('home-rds-silent');
-      expect(await story.ask('promote shop')).toContain('Failover by force (proposed)');
+      expect(await story.ask('promote shop')).toContain('Failover by force (recommended)');
       await story.wait(2.5);
       expect(await attendUntilPause(story, 'preflight')).toContain('Users are served from us-west-2 already');
       expect(story.readUsers()).toEqual(['us-west-2 ok>us-east-2']);

@@ -191,7 +191,7 @@ test('in `observe` mode, the Home tab points to the runbook instead of offering 
 });
 
 test.each([
-  [30, /By .*restore a backup.*`\/dr status shop details` shows how/],
+  [30, /By .*restore a temporary database copy.*See `\/dr status shop details`/],
   [2 * 86_400, /The backup for the lost rows may have expired/],
 ])('the Home tab names the backup’s deadline after %i s', (elapsed_s, expected) => {
   expect(listRows(overviewOf('shop', AWAY, [over().operation()], later(elapsed_s)))[0]?.text).toMatch(expected);

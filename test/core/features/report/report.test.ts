@@ -154,7 +154,7 @@ describe('upper and lower bounds in reports', () => {
     'an RTO of %i min and an RPO of %i s, with %f s of lag, are reported as %s',
     (rto_minutes, rpo_s, lag_s, conclusion) => {
       const report = reported(ended(lag_s), { app: withTargets(rto_minutes, rpo_s) });
-      for (const figure of ['about 6 min 45 s', 'at most 54 s']) {
+      for (const figure of ['5 to 8 min', 'at most 54 s']) {
         expect(renderReportHtml(report)).toContain(`<strong>${figure}</strong><span>${conclusion} `);
         expect(renderReportMarkdown(report)).toContain(`| ${figure} | ${conclusion} |`);
       }

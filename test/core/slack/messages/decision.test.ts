@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { FailedAdjustment } from '../../../../core/aws/changes.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
+import { evaluateHomeSamples, type Probe, toHomeFacts } from '../../../../core/plan/home.ts';
 import { formatRetryEffect } from '../../../../core/slack/messages/choices.ts';
 import { formatDecisionLines, REQUEST_CUTS, type RequestCut } from '../../../../core/slack/messages/decision.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
@@ -198,5 +199,26 @@ test('the advice not to move and home’s recovery share one line', () => {
   const facts = { ...operation.facts, stay: 'The standby fails too.' };
   expect(formatDecisionLines({ ...operation, facts }, config)).toContain(
     ':octagonal_sign: *Muster proposes not to move.* *us-east-1 is healthy again.*',
+  );
+});
+
+test.each([
+  [['ok', 'ok'], 'failing', 'working'],
+  [['ok', 'failing'], 'ok', 'failing'],
+  [['failing', 'failing'], 'failing', 'failing'],
+] as const)('with RDS %j and ECS %s, a switchover’s request calls RDS %s', (rdsResults, ecsResult, word) => {
+  const probe = (part: Probe['part'], result: Probe['result']): Probe => ({ part, result, what: '', detail: '' });
+  const operation = asked(HEALTHY).operation();
+  const samples = rdsResults.map((result) => ({
+    at: operation.facts.observedAt,
+    probes: [
+      probe('controlPlane', result),
+      probe('controlPlane', ecsResult),
+      probe('database', result === 'ok' ? 'ok' : 'untold'),
+    ],
+  }));
+  const facts = { ...operation.facts, verdict: 'impaired', home: toHomeFacts(evaluateHomeSamples(samples)) } as const;
+  expect(formatDecisionLines({ ...operation, facts }, config).join()).toContain(
+    `A switchover needs RDS in us-east-1 (${word} now).`,
   );
 });

@@ -57,7 +57,9 @@ test('no follow-up mentions a failback once the application is back home', () =>
 
 test('the follow-ups suggest `/dr reprotect` when home’s database is stale', () => {
   const { later } = format([{ ...left, kind: 'standby', reprotectCommand: '/dr reprotect shop' }]);
-  expect(later).toBe('*When you have time:* to stay, get a standby in us-east-1: `/dr reprotect shop`.');
+  expect(later).toBe(
+    '*When you have time:* if you do not fail back, build a standby in us-east-1: `/dr reprotect shop`.',
+  );
 });
 
 test.each([

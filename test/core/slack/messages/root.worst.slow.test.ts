@@ -241,6 +241,8 @@ test.each(TEAMS.flatMap(([size, team]) => PAUSES.map(([step, begin]) => ({ size,
         expect(listFaults(message)).toEqual([]);
         if (team === LARGE_TEAM) expect(message.text.match(/<@/g)).toHaveLength(8);
         const text = renderMessage(toMessage(message));
+        expect(text).toMatch(/\*(Retry|Confirm)\* |Each button shows its effect/);
+        if (text.includes('[Skip')) expect(text).toMatch(/\*Skip\* |Each button shows its effect/);
         if (begin === leaveUsersBehind) expect(text).toContain('Move users to us-west-2 by hand');
         if (begin === beforeNoReturn && operation.rounds[0]?.decision?.by.length === 1)
           expect(text).toMatch(/approved this (ALONE|by itself)/);

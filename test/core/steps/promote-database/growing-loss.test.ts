@@ -76,5 +76,7 @@ test.each([
 test('a move that ends without a report names the span until its end', () => {
   const users = [{ ...served, at: later(300), isLossGrowing: true }];
   const move = { ...buildMove({}), users, ended: { outcome: 'failed', at: later(900) } } as unknown as Operation;
-  expect(formatLossSentence(move)).toMatch(/unknown\. us-west-2 lacks what us-east-1 took from .* \(about 10 min\)$/);
+  expect(formatLossSentence(move)).toMatch(
+    /unknown\. us-west-2 lacks the writes to us-east-1 from .* \(about 10 min\)$/,
+  );
 });

@@ -225,7 +225,7 @@ describe('the report’s wording', () => {
     [
       'known within a narrow range',
       { outage: { ...outage, bound: 'seen', least_s: 452, most_s: 560 } },
-      'Users could not write for about 8 min 26 s (7 min 32 s to 9 min 20 s, since 03:00:10 UTC): deciding 2:32, approval 0:54, Muster 5:00',
+      'Users could not write for 7 to 10 min (7 min 32 s to 9 min 20 s, since 03:00:10 UTC): deciding 2:32, approval 0:54, Muster 5:00',
     ],
     [
       'observed only in part',

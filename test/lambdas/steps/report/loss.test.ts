@@ -225,6 +225,6 @@ test('a planned move reports no zero loss after users have reached the old datab
   const promotion = { by: 'switchover', copiedUntil: null } as Parameters<typeof computeLargestLoss>[1];
   expect(computeLargestLoss({ ...move('healthy'), users }, promotion, 'answered', undefined)).toMatchObject({
     rpo_s: null,
-    how: expect.stringContaining('what us-east-1 took from 23:16 to 23:19 UTC (about 3 min)'),
+    how: expect.stringContaining('the writes to us-east-1 from 23:16 to 23:19 UTC (about 3 min)'),
   });
 });

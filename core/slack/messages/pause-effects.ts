@@ -1,0 +1,43 @@
+import { isPausedBeforeMove, type StepState } from '../../engine/folds/steps.ts';
+import { type Block, context } from '../../engine/format/block-kit.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { ASK_AFTER_STALL_S } from '../../engine/stall.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
+import { countScreenRows } from './rows.ts';
+import type { Phase } from './state.ts';
+
+export const CUT_EFFECTS_BLOCK_ID = 'cut-effects';
+const DIALOG_HINT = 'Each button shows its effect before it acts.';
+
+/** Returns what Skip does. Empty if the step cannot be skipped. */
+export function explainSkip(operation: Operation, state: StepState): readonly string[] {
+  const effect = formatSkipEffect(state, operation.plan, getApprovedApp(operation));
+  return effect === undefined ? [] : [`*Skip* ${effect}`];
+}
+
+/** Returns what Retry or Confirm does. Empty for a pause before the move, which only waits. */
+export function explainRetry(operation: Operation, state: StepState): readonly string[] {
+  if (state.pause?.cause === 'question') return [`*Confirm* ${CONFIRM_EFFECT_TEXT}`];
+  if (isPausedBeforeMove(state)) return [];
+  return state.pause?.cause === 'stalled'
+    ? [`*Retry* asks you again in ${ASK_AFTER_STALL_S / 60} minutes.`]
+    : [`*Retry* ${formatRetryEffect(state.step, operation.plan, getApprovedApp(operation))}`];
+}
+
+/** Renders the explanations that had no room above a pause's buttons, for the `spareRows` below them. */
+export function renderCutEffects(
+  operation: Operation,
+  phase: Phase,
+  topLines: readonly string[],
+  spareRows: number,
+): { readonly blocks: readonly Block[]; readonly rowCount: number } {
+  const cutEffects = (phase.phase === 'paused' ? phase.steps.slice(0, 1) : [])
+    .flatMap((state) => [...explainRetry(operation, state), ...explainSkip(operation, state)])
+    .filter((effect) => !topLines.some((line) => line.includes(effect)));
+  for (const text of cutEffects.length === 0 ? [] : [cutEffects.join(' '), DIALOG_HINT]) {
+    const rowCount = countScreenRows([text], 'desktop');
+    if (rowCount <= spareRows) return { blocks: [{ ...context(text), block_id: CUT_EFFECTS_BLOCK_ID }], rowCount };
+  }
+  return { blocks: [], rowCount: 0 };
+}
