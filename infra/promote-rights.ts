@@ -13,6 +13,7 @@ import { getEksDriverGrants } from './grants/eks.ts';
 import type { Grant } from './grants/grant.ts';
 import { ARN_STAND_INS, allowInvoke } from './grants/muster-resources.ts';
 import { SECRET_HEADERS_SID } from './grants/secret-headers.ts';
+import { ZONE_ROLES_SID } from './grants/zone-roles.ts';
 import { getCrossAccountGrants, getFunctionGrants } from './grants.ts';
 
 /** The number of resources per SimulatePrincipalPolicy call, low enough to avoid a paginated response. */
@@ -23,7 +24,7 @@ const MAX_RESOURCES = 50;
  */
 const UNSIMULATED_ACTION_PATTERN = /^(kms|logs):|:(Describe|Get|List|BatchGet|Query)/;
 /** No move is known to need these statements, so their denial must not become a finding. */
-const UNSIMULATED_SIDS: readonly string[] = ['SpareKeys', 'FollowWriter'];
+const UNSIMULATED_SIDS: readonly string[] = ['SpareKeys', 'FollowWriter', ZONE_ROLES_SID];
 /** Calls of these services go to one region, wherever Muster runs. */
 const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
   route53: 'us-east-1',

@@ -1,7 +1,6 @@
 import { type Change, ChangeResourceRecordSetsCommand, GetChangeCommand } from '@aws-sdk/client-route-53';
 import { listRecordNames } from '../../core/aws/alias.ts';
 import { formatRecordSet, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
-import { shellQuote } from '../../core/base/shell.ts';
 import {
   buildFailoverPairSets,
   diffRecordSets,
@@ -11,7 +10,7 @@ import {
   type StopTraffic,
 } from '../../core/traffic/stop/pair.ts';
 import { listRecordSetsByName } from '../../lambdas/aws/records.ts';
-import { tryCall } from '../../lambdas/base/errors.ts';
+import { toCallFailure, tryCall } from '../../lambdas/base/errors.ts';
 import {
   type AdoptDependencies,
   AdoptRecordError,
@@ -19,6 +18,7 @@ import {
   requireHealthyFlagCheck,
   tryVerifyHealthy,
 } from './checks.ts';
+import { formatChangeCommand, printForOwner } from './for-owner.ts';
 
 /**
  * Replaces an application's DNS records with the PRIMARY and SECONDARY failover records that the `stop` traffic
@@ -32,7 +32,13 @@ export async function adoptRecord(
 ): Promise<number> {
   const { terminal } = dependencies;
   const names = listRecordNames(traffic).join(', ');
-  const oldSets = await readRecordSets(dependencies, traffic);
+  const { hostedZoneId, zoneRole } = traffic;
+  const readSets = await readRecordSets(dependencies, traffic).catch((error: unknown) => {
+    if (zoneRole === undefined) throw error;
+    terminal.printError(`The live records of ${names} are not known: ${toCallFailure(error).text}.`);
+    return undefined;
+  });
+  const oldSets = readSets ?? [];
   const pairSets = buildFailoverPairSets(traffic, await readPrimaryCheckId(dependencies, traffic));
   const changes = diffRecordSets(oldSets, pairSets);
   if (changes.length === 0) {
@@ -46,6 +52,10 @@ export async function adoptRecord(
   terminal.print(`One change batch for the hosted zone ${traffic.hostedZoneId}:\n${formatChanges(changes)}`);
   for (const id of unverifiedIds)
     terminal.print(`Route 53's API does not show whether ${id} is healthy: check it in the console.`);
+  if (zoneRole !== undefined) {
+    printForOwner(terminal, { hostedZoneId, zoneRole, oldSets: readSets, pairSets });
+    return 1;
+  }
   if (!isConfirmed) {
     const answer = await terminal.prompt('Send it? Type yes: ');
     if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptRecordError('you did not answer yes');
@@ -55,16 +65,20 @@ export async function adoptRecord(
   }
   // Print the undo command before sending the change, because Route 53's response may be lost.
   terminal.print(
-    `Keep this command. It undoes the change:\n${formatUndoCommand(traffic, diffRecordSets(pairSets, oldSets))}`,
+    `Keep this command. It undoes the change:\n${formatChangeCommand(hostedZoneId, diffRecordSets(pairSets, oldSets))}`,
   );
   return sendChanges(dependencies, traffic, changes, pairSets);
 }
 
-async function readRecordSets({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<readonly RecordSet[]> {
+async function readRecordSets(
+  { route53, createRoleClient }: AdoptDependencies,
+  traffic: StopTraffic,
+): Promise<readonly RecordSet[]> {
+  const client = (traffic.zoneRole && createRoleClient?.(traffic.zoneRole)) || route53;
   const sets: RecordSet[] = [];
   // Read the names sequentially, because all of an account's calls to Route 53 share one rate limit.
   for (const name of listRecordNames(traffic))
-    sets.push(...(await listRecordSetsByName(route53, traffic.hostedZoneId, name)));
+    sets.push(...(await listRecordSetsByName(client, traffic.hostedZoneId, name)));
   return sets;
 }
 
@@ -145,6 +159,3 @@ const formatChanges = (changes: readonly RecordChange[]): string =>
       return `  ${Action} ${set.name} ${formatRecordSet(set)}${checkSuffix}`;
     })
     .join('\n');
-
-const formatUndoCommand = ({ hostedZoneId }: StopTraffic, Changes: readonly RecordChange[]): string =>
-  `  aws route53 change-resource-record-sets --hosted-zone-id ${hostedZoneId} --change-batch ${shellQuote(JSON.stringify({ Changes }))}`;

@@ -14,6 +14,8 @@ import { isNotFoundError } from '../../lambdas/base/errors.ts';
 
 export interface AdoptDependencies {
   readonly route53: Route53Client;
+  /** Creates the client that reads a zone through its `zoneRole`. */
+  readonly createRoleClient?: (zoneRole: string) => Route53Client;
   readonly timer: Clock;
   readonly terminal: Terminal;
   /** Sends a test request to the flag endpoint. Set only if Muster serves that endpoint through API Gateway. */

@@ -1,11 +1,14 @@
 import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import { hasZone } from '../../core/base/config/traffic-zone.ts';
+import { listZoneRoles } from '../../core/base/config/zone-roles.ts';
 import { known, unknown } from '../../core/base/observed.ts';
+import type { ReadAws } from '../../core/checks/check.ts';
 import { getComputeRules } from '../../core/compute/kinds.ts';
 import { listStores } from '../../core/data/stores.ts';
 import { evaluateHomeSamples, HOME_PARTS } from '../../core/plan/home.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
+import { readTrafficRecords } from '../../core/traffic/read-records.ts';
 import { observeRecordSets } from '../../lambdas/aws/records.ts';
 import { getClientOptions } from '../../lambdas/base/client-options.ts';
 import type { RetryPolicy } from '../../lambdas/base/clients.ts';
@@ -22,8 +25,18 @@ const RETRY: RetryPolicy = { timeout_ms: LIMIT_MS, attempts: 3, isBestEffort: tr
 export const hasDriver = (service: ServiceConfig): boolean =>
   getComputeRules(service).callsByPurpose.scale.includes('lambda:InvokeFunction');
 
+/** Outside Lambda, only the checks' reader can assume a zone's role. The checks also report why it failed. */
+const observeRecords = (app: ApplicationConfig, read: ReadAws): Promise<Topology['recordSets']> =>
+  listZoneRoles(app.traffic).length === 0
+    ? tryCall(observeRecordSets(app, RETRY)).then(toObserved)
+    : readTrafficRecords(read, app).then(known, () => undefined);
+
 /** Builds the topology from AWS APIs alone. `observeTopology` would also query DNS resolvers and invoke drivers. */
-export async function observeAsIfHomeWereLost(application: string, app: ApplicationConfig): Promise<Topology> {
+export async function observeAsIfHomeWereLost(
+  application: string,
+  app: ApplicationConfig,
+  read: ReadAws,
+): Promise<Topology> {
   const now_ms = Date.now();
   const at = new Date(now_ms).toISOString();
   const client = createCapacityClient(app.standby, 'standby', getClientOptions(app, RETRY));
@@ -38,9 +51,7 @@ export async function observeAsIfHomeWereLost(application: string, app: Applicat
           : toObserved(await tryCall(client.observeCount(service))),
       ),
     ),
-    hasZone(app.traffic) && getTrafficRules(app.traffic).isRoutedHome !== null
-      ? tryCall(observeRecordSets(app, RETRY))
-      : undefined,
+    hasZone(app.traffic) && getTrafficRules(app.traffic).isRoutedHome !== null ? observeRecords(app, read) : undefined,
   ]);
   const probes = HOME_PARTS.map((part) => ({ part, what: part, result: 'silent', detail: 'taken as lost' }) as const);
   return {
@@ -55,6 +66,6 @@ export async function observeAsIfHomeWereLost(application: string, app: Applicat
     standbyServices,
     homeServices: app.services.map(() => unknown('home is taken as lost')),
     traffic: known({ answer: 'home', addresses: [] }),
-    ...(recordSets && { recordSets: toObserved(recordSets) }),
+    ...(recordSets && { recordSets }),
   };
 }

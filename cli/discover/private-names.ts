@@ -13,6 +13,6 @@ export function listPrivateNameNotes(inventory: Inventory): readonly string[] {
   for (const { name } of recordsToHome) for (const record of findByTarget(name)) recordsToHome.add(record);
   return [...groupBy([...recordsToHome], ({ zoneId }) => zoneId)].map(([zoneId, records]) => {
     const names = formatNameList([...new Set(records.map(({ name }) => name))]);
-    return `Muster does not move ${names}: the zone ${zoneId} is private, and Muster runs outside your VPCs, where it cannot check such a name. Give the application a name in a public zone, and change the private records in a step of your own (docs/guides/own-steps.md)`;
+    return `Muster does not move ${names}: the zone ${zoneId} is private, and Muster runs outside your VPCs, where it cannot check such a name. Give the application a name in a public zone, and make the private names CNAMEs to it (docs/guides/names.md#internal-applications)`;
   });
 }

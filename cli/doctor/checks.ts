@@ -11,6 +11,7 @@ import {
 } from '../../core/checks/check.ts';
 import { runCheck } from '../../core/checks/run.ts';
 import { formatCommonCause } from '../../core/checks/unanswered.ts';
+import { isOfZoneRole } from '../../core/checks/zone-reader.ts';
 import { explainStandingHold } from '../../core/features/armed/decide.ts';
 import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
@@ -143,7 +144,7 @@ function toFinding(
   const what = key === undefined ? outcome.what : `${outcome.what} (key: ${key})`;
   // Report a denied read as skipped, because the hourly run repeats the check with Muster's own role. A check without
   // an id runs only in doctor, so its denial still counts against the result.
-  if (isPermissionDenied(outcome) && id !== null && unreadInDoctor === undefined)
+  if (isPermissionDenied(outcome) && (isOfZoneRole(outcome) || (id !== null && unreadInDoctor === undefined)))
     return [
       skipped(area, {
         what,

@@ -1,5 +1,6 @@
 import { mayShareUsers, type RecordSetSummary } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { lacksZoneRole } from '../base/config/zone-roles.ts';
 import type { Need, RegionNeed } from '../base/need.ts';
 import { isNotFound, lacksCredentials, type Observed, type Unobserved } from '../base/observed.ts';
 import { getComputeRules } from '../compute/kinds.ts';
@@ -130,6 +131,11 @@ function findTargetFailure(facts: Case): string | undefined {
 function listRoute53Failures(facts: Case): readonly string[] {
   const { earlier, needs, recordSets } = facts;
   if (!needs.some(({ api }) => api === 'route-53') || !isFailure(recordSets) || haveAllUsersMoved(facts)) return [];
+  // A promote never needs the zone's role. A failback has no other evidence that Route 53's API works.
+  if (lacksZoneRole(recordSets))
+    return facts.to === facts.app.home
+      ? [`Muster cannot tell whether users would follow the move. ${recordSets.why}`]
+      : [];
   const scriptNote = earlier?.wasForcedHome ? '. After force-home.sh, only that API lets users leave home' : '';
   return [`Users could not follow the move: the Route 53 API does not answer (${recordSets.why})${scriptNote}`];
 }

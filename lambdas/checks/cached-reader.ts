@@ -57,7 +57,7 @@ export class RateLimiter {
   }
 }
 
-interface ReaderOptions {
+export interface ReaderOptions {
   readonly send: SdkReader;
   /** Null for an interactive command. It makes few calls, so the SDK's retries are enough to handle throttling. */
   readonly rateLimiter: RateLimiter | null;

@@ -1,5 +1,7 @@
 import { type AccountConfig, formatRoleArn, getFunctionRoleName, listOtherAccounts } from '../../core/base/access.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
+import { findZoneRole, listZoneRoles, parseRoleAccount } from '../../core/base/config/zone-roles.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import type { Identities } from '../../simulator/aws/identities.ts';
@@ -30,6 +32,8 @@ export interface Accounts {
   readonly others: readonly Account[];
   /** The account of an application. */
   of(app: Pick<ApplicationConfig, 'account'>): Account;
+  /** The account of one of an application's hosted zones, by default that of its main entrance. */
+  ofZone(app: Pick<ApplicationConfig, 'account' | 'traffic'>, zoneId?: string): Account;
 }
 
 interface AccountLinks {
@@ -47,18 +51,49 @@ interface AccountLinks {
 
 export function createAccounts(config: Config, ownId: string, links: AccountLinks): Accounts {
   const { random } = links;
-  const own = openAccount(ownId, random, links);
-  const others = listOtherAccounts(config).map(({ id }) =>
-    openAccount(id, random.split(`account/${id}`), { ...links, tableChanged: () => undefined }),
+  const anyAccount: AnyAccount = {
+    hasZone: (id) => all.some(({ route53 }) => [...route53.view.zones()].some((zone) => zone.id === id)),
+    hasCheck: (id) => all.some(({ route53 }) => route53.hasCheck(id)),
+  };
+  const own = openAccount(ownId, random, { ...links, anyAccount });
+  const zoneOwnerIds = listAllZoneRoles(config)
+    .map(parseRoleAccount)
+    .filter((id) => id !== ownId);
+  const others = [...new Set([...listOtherAccounts(config).map(({ id }) => id), ...zoneOwnerIds])].map((id) =>
+    openAccount(id, random.split(`account/${id}`), { ...links, anyAccount, tableChanged: () => undefined }),
   );
+  const all: readonly Account[] = [own, ...others];
+  const find = (wanted: string | undefined): Account => others.find(({ id }) => id === wanted) ?? own;
   return {
     own,
     others,
-    of: ({ account }) => others.find(({ id }) => id === account?.id) ?? own,
+    of: ({ account }) => find(account?.id),
+    ofZone: ({ account, traffic }, zoneId = hasZone(traffic) ? traffic.hostedZoneId : '') => {
+      const zoneRole = findZoneRole(traffic, zoneId);
+      return find(zoneRole === undefined ? account?.id : parseRoleAccount(zoneRole));
+    },
   };
 }
 
-function openAccount(id: string, random: Random, links: AccountLinks): Account {
+type AnyAccount = NonNullable<Route53Links['anyAccount']>;
+
+const listAllZoneRoles = ({ applications }: Config): readonly string[] =>
+  Object.values(applications).flatMap(({ traffic }) => listZoneRoles(traffic));
+
+/** Creates each `zoneRole` as the zone's owner does, or replaces the account that it trusts. */
+export function seedZoneRoles(config: Config, identities: Identities, trustedAccount: string): void {
+  for (const arn of listAllZoneRoles(config)) {
+    const [, path = '/', name = ''] = /:role(.*\/)(.+)$/.exec(arn) ?? [];
+    identities.createRole({
+      accountId: parseRoleAccount(arn),
+      path,
+      name,
+      trusts: `arn:aws:iam::${trustedAccount}:root`,
+    });
+  }
+}
+
+function openAccount(id: string, random: Random, links: AccountLinks & { readonly anyAccount: AnyAccount }): Account {
   const base = { ...links, random, accountId: id };
   const lambda = createLambda(base);
   const deliver = (arn: string, event: unknown): void => {
@@ -101,4 +136,5 @@ export function seedRoles(
     }
   };
   listOtherAccounts(config).forEach(seed);
+  seedZoneRoles(config, identities, own.id);
 }

@@ -9,7 +9,9 @@ type FunctionRole = (functionName: string, region: string) => string;
 export interface RoleSpec {
   readonly accountId: string;
   readonly name: string;
-  /** The ARN of the only principal that it trusts. If left out, it trusts every principal. */
+  /** The role's IAM path, if it differs from `rolePath`. */
+  readonly path?: string;
+  /** The ARN of the only principal that it trusts, or of an account's root. If left out, it trusts every principal. */
   readonly trusts?: string;
   /** The external ID that an AssumeRole call must pass. */
   readonly externalId?: string;
@@ -44,13 +46,13 @@ export class Identities {
     this.#functionRole = functionRole;
   }
 
-  #formatRoleArn(account: string, name: string): string {
-    return `arn:${PARTITION}:iam::${account}:role${this.rolePath}${name}`;
+  #formatRoleArn(account: string, name: string, path = this.rolePath): string {
+    return `arn:${PARTITION}:iam::${account}:role${path}${name}`;
   }
 
   /** Creates the role, or replaces its trust policy. */
   createRole(role: RoleSpec): { readonly arn: string } {
-    const arn = this.#formatRoleArn(role.accountId, role.name);
+    const arn = this.#formatRoleArn(role.accountId, role.name, role.path);
     this.#roles.set(arn, role);
     return { arn };
   }

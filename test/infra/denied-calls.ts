@@ -1,9 +1,12 @@
 import { expect } from 'vitest';
+import { parseRoleAccount, ZONE_SESSION_POLICY } from '../../core/base/config/zone-roles.ts';
+import { ZONE_ROLES_SID } from '../../infra/grants/zone-roles.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import {
   type Asked,
   type Decision,
   evaluate,
+  list,
   type Statement,
   type Trust,
   trusts,
@@ -42,6 +45,7 @@ export function listDeniedCalls(
   const { muster } = templates;
   const roles = rolesOf(templates);
   const known = knownOf(muster);
+  const zoneRoles = roles('readiness').flatMap(({ Sid, Resource }) => (Sid === ZONE_ROLES_SID ? list(Resource) : []));
   const denied: string[] = [];
   for (const one of needed) {
     const asked = { ...one, resource: filledIn(one.resource, known) };
@@ -51,9 +55,16 @@ export function listDeniedCalls(
       }
     };
     const ownRole = (isEksDriver(one.by) ? undefined : muster.roleNameOf(`muster-${one.by}`)) ?? '';
+    // No stack of Muster creates a zone's role. Its session policy decides, and the simulator's STS judges its trust.
+    const { role } = one;
+    if (role && zoneRoles.some((arn) => parseRoleAccount(arn) === role.accountId && arn.endsWith(`/${role.name}`))) {
+      says(evaluate(JSON.parse(ZONE_SESSION_POLICY).Statement, asked), whoOf(one));
+      continue;
+    }
     const own = one.role === undefined || one.role.name === ownRole;
     says(own ? evaluate(roles(one.by, one.role?.accountId), asked) : REFUSED, whoOf(one));
-    if (one.action === 'sts:AssumeRole') says(mayAssume(asked, ownRole, trusted), `trust in ${one.by}`);
+    if (one.action === 'sts:AssumeRole' && !zoneRoles.includes(asked.resource))
+      says(mayAssume(asked, ownRole, trusted), `trust in ${one.by}`);
   }
   return denied;
 }

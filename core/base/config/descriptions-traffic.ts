@@ -15,6 +15,8 @@ export const TRAFFIC_DESCRIPTIONS = {
       standbyCheckId:
         "With `serves: both`: the health check of the standby's record sets, and of no other set. `/dr take-out` pins it to unhealthy.",
       hostedZoneId: 'The public hosted zone of these names.',
+      zoneRole:
+        'The ARN of a role that reads this zone, if it is in another account (docs/guides/names.md#a-zone-in-another-account).',
       ttl_s:
         "How long resolvers may keep the answer. At most 300; it is part of the downtime, so use 60 or less. For an alias, write the target's TTL.",
       '{home,standby}.target':
@@ -52,6 +54,7 @@ export const TRAFFIC_DESCRIPTIONS = {
       record: 'The name that users resolve.',
       names: 'Further names with the same targets and hosted zone.',
       hostedZoneId: 'Default: `traffic.hostedZoneId`.',
+      zoneRole: "Like `traffic.zoneRole`, for this entrance's own `hostedZoneId`.",
       '{home,standby}.target': "The entrance's load balancer or API Gateway in that region.",
       '{home,standby}.zoneId': 'As in `traffic`.',
       healthUrl: 'Asked before a planned move and after every move, without `verify.headers`. Not watched.',

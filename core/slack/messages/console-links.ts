@@ -46,9 +46,9 @@ export const listServiceLinks: ListLinks = (app, region) =>
       : [];
   });
 
-/** Links to the hosted zone. Route 53 is global, so `region` only selects the console host. */
+/** Links to the hosted zone, unless another account has it. Route 53 is global, so `region` only selects the console host. */
 export const listTrafficLinks: ListLinks = ({ traffic }, region) =>
-  'hostedZoneId' in traffic && traffic.hostedZoneId !== undefined
+  'hostedZoneId' in traffic && traffic.hostedZoneId !== undefined && traffic.zoneRole === undefined
     ? link(traffic.record, region, 'route53/v2/hostedzones', `ListRecordSets/${encode(traffic.hostedZoneId)}`)
     : [];
 

@@ -18,11 +18,13 @@ export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   describe: (plan, { drill, traffic }) =>
     !hasZone(traffic)
       ? describeUnneededStep(`the strategy ${traffic.strategy} changes no record`)
-      : drill?.record === undefined
-        ? describeReadOnlyStep(plan.to, 'no name for it: write drill.record into muster.yaml')
-        : describeReversibleStep(
-            plan.to,
-            ['route53:ChangeResourceRecordSets'],
-            `${drill.record}, and no other name; ${traffic.record} stays as it is`,
-          ),
+      : traffic.zoneRole !== undefined
+        ? describeUnneededStep('Muster changes no record in another account')
+        : drill?.record === undefined
+          ? describeReadOnlyStep(plan.to, 'no name for it: write drill.record into muster.yaml')
+          : describeReversibleStep(
+              plan.to,
+              ['route53:ChangeResourceRecordSets'],
+              `${drill.record}, and no other name; ${traffic.record} stays as it is`,
+            ),
 };

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { lacksZoneRole } from '../../../core/base/config/zone-roles.ts';
 import { isDenied } from '../../../core/base/observed.ts';
 import { isFailure } from '../../../core/plan/assess-move.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
@@ -24,7 +25,7 @@ export function createListObserver(): ObserveTopology {
     }
     const [topology, ...samples] = await Promise.all([observeTopology(name, app, limits), ...reads]);
     const [failure, ...others] = samples.flatMap(({ recordSets }) =>
-      isFailure(recordSets) && !isDenied(recordSets) ? recordSets : [],
+      isFailure(recordSets) && !isDenied(recordSets) && !lacksZoneRole(recordSets) ? recordSets : [],
     );
     return failure && others.length === MAX_RECORD_READS - 1 ? { ...topology, recordSets: failure } : topology;
   };

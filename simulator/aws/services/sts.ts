@@ -70,7 +70,9 @@ const isTrusted = (
   input: schemas.AssumeRoleCommandInput,
   call: Call,
 ): boolean =>
-  (role.trusts === undefined || role.trusts === identities.principalArn(call.caller, call.accountId)) &&
+  (role.trusts === undefined ||
+    role.trusts === `arn:aws:iam::${call.accountId}:root` ||
+    role.trusts === identities.principalArn(call.caller, call.accountId)) &&
   (role.externalId === undefined || role.externalId === input.ExternalId);
 
 const sessionArn = (accountId: string, role: string, session: string): string =>

@@ -189,6 +189,7 @@ export const OTHER_KEYS: Readonly<Record<string, readonly string[]>> = {
     'database.homeInstances',
     'people.aws',
   ],
+  'zone-role.test.ts takes it away': ['traffic.zoneRole', 'traffic.entrances.zoneRole'],
   'Muster creates it': ['drill.record', 'traffic.flag.key'],
   'it goes only with a resource that has a row': [
     'account.id',

@@ -34,6 +34,8 @@ export interface Route53Links {
   readonly probe: (target: ProbeTarget) => number | undefined;
   /** The routing controls of Application Recovery Controller. Left out if there are none. */
   readonly routingControls?: RoutingControls;
+  /** Looks up the hosted zones and health checks of every account. Left out if there is only one account. */
+  readonly anyAccount?: { hasZone(id: string): boolean; hasCheck(id: string): boolean };
   /**
    * Looks up an AWS-managed name as of `at_ms`. `dnsName` is in lower case, without a trailing dot or the prefix
    * `dualstack.`.

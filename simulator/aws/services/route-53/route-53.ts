@@ -66,7 +66,8 @@ export function createRoute53(links: Route53Links): Route53 {
   const view = createView(links, { zones, checks, targets, awsName, resolverPlaces });
   const rules = {
     aliasZoneOf: (name: string) => awsName(name)?.hostedZoneId,
-    healthCheckExists: (id: string) => checks.find(id) !== undefined,
+    // A record set may use another account's health check (re:Post, "route-53-cross-account-health-checks").
+    healthCheckExists: (id: string) => checks.find(id) !== undefined || links.anyAccount?.hasCheck(id) === true,
   };
   const touch = (): void => {
     propagation.resume();

@@ -47,6 +47,9 @@ export class Zones {
   get(id: string | undefined): Zone {
     const zone = this.#zones.get(bareId(id));
     if (zone !== undefined) return zone;
+    // Route 53 denies another account's zone, whatever the caller's policy allows (terraform-provider-aws, issue 12570).
+    if (this.#links.anyAccount?.hasZone(bareId(id)))
+      throw new AwsError('AccessDenied', 'User is not authorized to access this resource');
     throw new AwsError('NoSuchHostedZone', `No hosted zone found with ID: ${bareId(id)}`);
   }
 

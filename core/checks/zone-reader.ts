@@ -1,0 +1,68 @@
+import { splitByEntrance } from '../base/config/entrances.ts';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
+import { findZoneRole, listHealthCheckRoles, ZONE_ROLE_GUIDE } from '../base/config/zone-roles.ts';
+import { type CheckContext, ignoreAbsent, isReadError, type ReadAws, ReadError, type ReadRequest } from './check.ts';
+
+/** Returns the reader that calls AWS with a session of a zone's role. */
+export type GetRoleReader = (zoneRole: string) => ReadAws;
+
+/** Returns the id of a read that failed through a zone's role. `place` is the region or the service that failed. */
+export const formatZoneRoleId = (zoneRole: string, place: string): string => `zone-role@${place} ${zoneRole}`;
+
+/** Returns whether a finding, or a ReadError, says that Muster could not read through a zone's role. */
+export const isOfZoneRole = ({ id }: { readonly id: string }): boolean => /(^| )zone-role@/.test(id);
+
+/** Returns the result of a read, or undefined if it failed through a zone's role. Rethrows every other error. */
+export const ignoreZoneRoleFailure = <T>(pendingRead: Promise<T>): Promise<T | undefined> =>
+  pendingRead.catch((error: unknown) => {
+    if (isReadError(error) && isOfZoneRole(error)) return undefined;
+    throw error;
+  });
+
+/** Returns an application's reader, which reads the hosted zones and health checks of other accounts through their roles. */
+export function withZoneRoles(
+  { app, fleet, read }: Pick<CheckContext, 'app' | 'fleet' | 'read'>,
+  getRoleReader: GetRoleReader,
+): ReadAws {
+  // Some checks also read the records of the account's other applications.
+  const neighbours = [app, ...Object.values(fleet).filter(({ account }) => account?.id === app.account?.id)];
+  return (request) => {
+    const { action, input } = request;
+    if (!action.startsWith('route53:')) return read(request);
+    const { HealthCheckId, Id, HostedZoneId = Id } = input;
+    if (typeof HealthCheckId === 'string')
+      return readInAnyAccount(request, read, listHealthCheckRoles(app.traffic, HealthCheckId).map(getRoleReader));
+    const zoneId = String(HostedZoneId);
+    const [zoneRole] = neighbours.flatMap(({ traffic }) => findZoneRole(traffic, zoneId) ?? []);
+    if (zoneRole !== undefined) return getRoleReader(zoneRole)(request);
+    return read(request).catch((error: unknown) => Promise.reject(suggestZoneRole(error, app, zoneId)));
+  };
+}
+
+/** A record set may use a health check of any account, and only that account can read it. */
+async function readInAnyAccount<T>(request: ReadRequest<T>, readOwn: ReadAws, others: readonly ReadAws[]): Promise<T> {
+  try {
+    return await readOwn(request);
+  } catch (ownError) {
+    if (!isReadError(ownError) || ownError.why !== 'absent') throw ownError;
+    let error: unknown = ownError;
+    for (const read of others) {
+      try {
+        const found = await ignoreAbsent(read(request));
+        if (found !== undefined) return found;
+      } catch (otherError) {
+        error = otherError;
+      }
+    }
+    throw error;
+  }
+}
+
+/** Route 53 denies the read of another account's zone, which looks like a missing permission. */
+function suggestZoneRole(error: unknown, { traffic }: ApplicationConfig, zoneId: string): unknown {
+  if (!isReadError(error) || error.why !== 'denied' || !hasZone(traffic)) return error;
+  if (splitByEntrance(traffic).every(({ hostedZoneId }) => hostedZoneId !== zoneId)) return error;
+  const fix = `${error.fix}. If the zone is in another account, set traffic.zoneRole in muster.yaml (${ZONE_ROLE_GUIDE})`;
+  return new ReadError(error.why, error.id, error.message, fix);
+}
