@@ -7,15 +7,15 @@ import { isPlaceholderSlackId } from '../core/base/placeholders.ts';
 import { shellQuote } from '../core/base/shell.ts';
 import { findProfileRegion } from './access/sign-in.ts';
 import { writeCdkFileIfMissing } from './cdk-file.ts';
+import type { ApplicationDraft } from './discover/application-draft.ts';
 import {
   checkCredentials,
   type DiscoveryResult,
   formatDiscoverySummary,
   listStateFiles,
-  readDiscovery,
+  readKeptDrafts,
   renderDiscovery,
 } from './discover/discover.ts';
-import type { ApplicationDraft } from './discover/draft.ts';
 import { claimUniqueName, toConfigKey } from './discover/names.ts';
 import type { ApproverAnswer, InitAnswers } from './discover/write.ts';
 import { hasAuroraDatabase } from './discover/write-application.ts';
@@ -55,7 +55,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
   --channel   the id of the channel where operations are shown
   --app       the Slack app's id
               A pasted link does for an id, and with SLACK_BOT_TOKEN set the name of a channel or a person.
-  --tfstate, --offline, --out, --force, --any-region   as in muster discover
+  --tfstate, --offline, --leave-out, --out, --force, --any-region   as in muster discover
 
 exit status: 0 complete, 1 something is left to fill in or could not be read, 2 wrong usage`;
 
@@ -82,6 +82,7 @@ function parseInitArgs(args: readonly string[]) {
       'replace-standby': { type: 'boolean' },
       tfstate: { type: 'string', multiple: true },
       offline: { type: 'boolean' },
+      'leave-out': { type: 'string', multiple: true },
       out: { type: 'string' },
       force: { type: 'boolean' },
       'any-region': { type: 'boolean' },
@@ -143,7 +144,10 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
   for (const note of listRemainingSetupNotes(answers, result)) console.log(note);
   const configFlag = outFile === 'muster.yaml' ? '' : ` --config ${shellQuote(outFile)}`;
   console.log(
-    `Next: npx --no-install muster doctor --before-deploy${configFlag}, which only reads. Then npx --no-install muster setup${configFlag} deploys.`,
+    `Next:
+  npx --no-install muster rehearse${configFlag}                 # moves your application in the simulator
+  npx --no-install muster doctor --before-deploy${configFlag}   # checks the file against your account, and only reads
+  npx --no-install muster setup${configFlag}                    # deploys`,
   );
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
@@ -155,8 +159,8 @@ async function draftAndWrite(
   write: (text: string) => Promise<void>,
 ): Promise<{ answers: InitAnswers; result: DiscoveryResult } | number> {
   const { pair, answers } = await promptForAnswers(values, questions);
-  const scope = { pair, stateFiles: values.tfstate, isOffline: values.offline === true };
-  const discovery = await questions.runWithoutTerminal(() => readDiscovery(scope));
+  const scope = { pair, stateFiles: values.tfstate, isOffline: values.offline === true, leftOut: values['leave-out'] };
+  const discovery = await questions.runWithoutTerminal(() => readKeptDrafts(scope));
   if (typeof discovery === 'number') return discovery;
   const writesThrough = await promptForWriteEndpoints(discovery.drafts, values['writes-through'], questions.terminal);
   // `--writes-through` applies to all applications, so add it to the resume command only if all answers agree.

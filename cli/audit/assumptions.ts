@@ -1,6 +1,6 @@
 import { type Document, isMap, isNode, isScalar } from 'yaml';
 import { NO_FORWARDING_ID_PREFIX } from '../../core/features/readiness/checks/both-regions.ts';
-import { CHECKS_BY_PART, type CheckName, ROUTING_CHECKS } from './parts.ts';
+import { CHECKS_BY_PART, type CheckName, ROUTING_CHECKS, toEntrancePartId } from './parts.ts';
 import type { Finding } from './result.ts';
 
 /** A guessed configuration value. A failed check that depends on the guess is reported as unknown. */
@@ -21,6 +21,7 @@ interface Assumption extends Doubt {
 
 const CHECKS_BY_KEY: Readonly<Record<string, readonly CheckName[]>> = {
   'verify.healthUrl': ['health'],
+  'traffic.healthUrl': ['health'],
   'traffic.bucket': ['flag-bucket'],
   'traffic.record': [...ROUTING_CHECKS, 'certificates'],
   'traffic.hostedZoneId': [...ROUTING_CHECKS, 'controllers'],
@@ -46,6 +47,7 @@ const STATEMENTS_BY_KEY: Readonly<Record<string, (guess: Guess) => string>> = {
   'database.writesThrough': () => 'each region writes through its own cluster’s endpoint',
   'database.maxLoss_s': ({ value }) => `your business accepts ${value} s of data loss`,
   'verify.healthUrl': ({ value, why }) => `its health endpoint is ${value} (${why})`,
+  'traffic.healthUrl': ({ value, why }) => `a further health endpoint is ${value} (${why})`,
   'traffic.bucket': ({ value, why }) => `its failover flag is in the bucket ${value} (${why})`,
   'traffic.record': ({ value, why }) => `users reach it at ${value} (${why})`,
   'traffic.hostedZoneId': ({ value }) => `its public hosted zone is ${value}, which was not read`,
@@ -86,15 +88,19 @@ export function listAssumptions(
 
 function listSectionAssumptions(section: string, text: string, isDiscovered: boolean): readonly Assumption[] {
   return [...text.matchAll(/^[ -]*(\w+):(.*?) # .*?CHECK: (.*)/gm)].map(
-    ({ 1: key, 2: value = '', 3: why = '', index }) => {
+    ({ 0: line, 1: key, 2: value = '', 3: why = '', index }) => {
       const path = key === section ? section : `${section}.${key}`;
       const service = section === 'services' && [...text.slice(0, index).matchAll(/^[ -]*name: (\S+)/gm)].at(-1)?.[1];
+      const entrance =
+        section === 'traffic' &&
+        [...text.slice(0, index + line.length).matchAll(/^ *- record: "?([\w.*-]+)/gm)].at(-1)?.[1];
       return {
         text: `${key}${service ? ` of ${service}` : ''}${value ? `:${value}` : ''} (${why})`,
         cause: `the assumed ${path}`,
         ...(isDiscovered && describeGuess(path, { value, why, service })),
         checks: CHECKS_BY_KEY[path] ?? [],
         ...(path === 'database.writesThrough' && { idPrefix: NO_FORWARDING_ID_PREFIX }),
+        ...(entrance && { part: toEntrancePartId(entrance) }),
         ...(service && { part: `service ${service}` }),
       };
     },

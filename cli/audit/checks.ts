@@ -91,6 +91,7 @@ function toProblems(app: ApplicationConfig, check: CheckName, outcome: CheckOutc
     // Avoid a duplicate: `listUnseenServices` already reports each service whose driver was not called.
     if (app.services.some(hasDriver)) return [];
   }
+  if (outcome.entrance !== undefined) return [{ check, verdict, what, fix, id, ...place, partName: outcome.entrance }];
   // The quota check covers all applications, so a missing service may be another application's. Report it as unknown.
   return [
     { check, verdict: check === 'quotas' && id.startsWith('absent ') ? 'unknown' : verdict, what, fix, id, ...place },

@@ -1,3 +1,4 @@
+import type { ApplicationDraft } from '../discover/application-draft.ts';
 import {
   type Candidate,
   describeGuess,
@@ -5,7 +6,6 @@ import {
   listUnnamedCandidates,
   toBareStem,
 } from '../discover/choose-database.ts';
-import type { ApplicationDraft } from '../discover/draft.ts';
 import type { Inventory } from '../discover/inventory.ts';
 import { memoize } from '../discover/lookup.ts';
 import { type Database, listCopies, listDatabases, listNamedDatabases } from '../discover/named-databases.ts';
@@ -48,7 +48,11 @@ export function findDatabaseGap(draft: ApplicationDraft, search: Search): Databa
     pair !== undefined || (home !== undefined && listCopies(home, inventory).length > 0);
   if (isOwn && first?.home && !first.pair && (candidates.length === 1 || !candidates.some(hasCopy))) {
     const copy = listCopies(first.home, inventory)[0] ?? findLookalike(first.home, draft, inventory);
-    if (copy === undefined) return { verdict: 'fail', id: first.id, guess: describeGuess(choice, first.id) };
+    const guess = describeGuess(choice, first.id);
+    if (copy === undefined)
+      return guess !== undefined && draft.hasNoVariables
+        ? reportUnseen(`its tasks have no variable or secret, so it may use none. ${first.id} has no copy in ${region}`)
+        : { verdict: 'fail', id: first.id, guess };
     const what = `${copy.id} in ${region} may be a copy of the database ${first.id}, but not one that Muster can check or promote`;
     return { verdict: 'unknown', what };
   }

@@ -1,12 +1,12 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
+import type { ApplicationDraft } from '../discover/application-draft.ts';
 import { findSingleRegionChainEnd, parseApiGatewayRegion } from '../discover/chains.ts';
-import type { ApplicationDraft } from '../discover/draft.ts';
 import type { Inventory } from '../discover/inventory.ts';
 import { formatUnmovedDatabases } from '../discover/unmoved.ts';
 import { formatNameList } from '../discover/yaml.ts';
 import { formatDraftFix } from './account-words.ts';
-import type { Problem } from './parts.ts';
+import { type Problem, toEntrancePartId, UNNAMED_ENTRANCE } from './parts.ts';
 import { DEPLOY_FIX } from './reader.ts';
 import type { OpenKey } from './subjects.ts';
 
@@ -53,6 +53,7 @@ export function listDraftGaps(
     const side = SIDES.find((each) => keys.every((key) => key.side === each)) ?? null;
     const wording =
       (part === 'traffic' ? describeEntrance(draft, inventory) : undefined) ??
+      describeFurtherEntrance(part, draft, inventory) ??
       (part === 'database' ? describeDatabase(draft, inventory) : undefined) ??
       describePart(keys, side, inventory);
     return toGap(inventory, { part, side, ...wording });
@@ -87,6 +88,23 @@ function describeDatabase({ database }: ApplicationDraft, inventory: Inventory):
     .filter(Boolean)
     .join(', ');
   return { what: `which database it uses was not seen${candidates && `. It may be: ${candidates}`}` };
+}
+
+/** Returns the name that a further entrance has among the audit's parts. */
+export function getEntranceName({ traffic: { record, home } }: ApplicationDraft): string {
+  if (record.kind === 'known') return record.value;
+  return home.kind === 'known' ? home.value.target : UNNAMED_ENTRANCE;
+}
+
+function describeFurtherEntrance(
+  part: string | null,
+  { entrances = [] }: ApplicationDraft,
+  inventory: Inventory,
+): Wording | undefined {
+  const entrance = entrances.find((each) => toEntrancePartId(getEntranceName(each)) === part);
+  if (entrance === undefined) return undefined;
+  const wording = describeEntrance(entrance, inventory) ?? { what: 'Muster does not support its setup' };
+  return { ...wording, what: `${getEntranceName(entrance)}: ${wording.what}` };
 }
 
 /** Describes a DNS name or a target that was not seen. Returns undefined if all were seen. */

@@ -1,5 +1,6 @@
 import { DescribeTargetHealthCommand, ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { createCliClientConfig } from '../aws-account.ts';
+import type { ApplicationDraft } from '../discover/application-draft.ts';
 import {
   findBalancersForGroups,
   findCounterpartBalancer,
@@ -8,8 +9,8 @@ import {
   listTargetGroupArnsBehind,
 } from '../discover/balancers.ts';
 import { findBalancerBehind } from '../discover/chains.ts';
-import type { ApplicationDraft } from '../discover/draft.ts';
 import type { Inventory, LoadBalancer, RegionInventory } from '../discover/inventory.ts';
+import { listMembers } from '../discover/merge.ts';
 import { flatMapInBatches } from '../discover/reader.ts';
 
 /**
@@ -22,7 +23,7 @@ export function readLoneBalancers(
 ): Promise<readonly LoadBalancer[]> {
   const { home, standby } = inventory;
   const drafted = new Set(
-    drafts.flatMap(({ traffic, services }) => {
+    drafts.flatMap(listMembers).flatMap(({ traffic, services }) => {
       const groupArns = services.items.flatMap(({ resources }) => resources.home.targetGroupArns);
       return findBalancerBehind(inventory, 'home', traffic.home) ?? findBalancersForGroups(groupArns, home);
     }),

@@ -18,6 +18,8 @@ export interface Audit {
 
 export interface ApplicationAudit {
   readonly name: string;
+  /** The DNS names of all its entrances, the main one first. */
+  readonly names: readonly string[];
   readonly verdict: Verdict['answer'];
   readonly home: string;
   readonly standby: string;
@@ -38,7 +40,7 @@ export interface ApplicationAudit {
 
 /** One layer of an application, with its resource in each region. For `traffic`, that is the load balancer. */
 export interface Part extends Readonly<Record<Side, PartResource>> {
-  /** Unique within the application, such as `database` or `service web`. */
+  /** Unique within the application, such as `database`, `service web`, or `traffic api.example.com` for a further entrance. */
   readonly id: string;
   readonly kind: 'traffic' | 'service' | 'worker' | 'database' | 'store' | 'cache';
   /** The part's name. For `traffic`, the DNS name that users resolve. */

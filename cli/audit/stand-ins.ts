@@ -41,8 +41,18 @@ export function removeOpenParts(
     return record ? ROUTING_CHECKS : [...ROUTING_CHECKS, 'certificates'];
   };
 
+  /** Removes the further entrances with open keys. Returns false if another key of `traffic` is open. */
+  const removeEntrances = (): boolean => {
+    const keys = openKeys.filter(([section]) => section === 'traffic');
+    const list = get('traffic.entrances');
+    if (!isSeq(list) || keys.some(([, key, index]) => key !== 'entrances' || index === undefined)) return false;
+    list.items = list.items.filter((_, position) => keys.every(([, , index]) => Number(index) !== position));
+    if (list.items.length === 0) remove('traffic.entrances');
+    return true;
+  };
+
   const removeSection = (section: string): readonly CheckName[] => {
-    if (section === 'traffic') return ['plan', ...replaceTraffic()];
+    if (section === 'traffic') return ['plan', ...(removeEntrances() ? [] : replaceTraffic())];
     if (section === 'verify') {
       set('verify.healthUrl', `https://${host}/`);
       return [];

@@ -81,13 +81,11 @@ function listApplicationLines(applications: readonly ApplicationAudit[]): readon
 }
 
 function listLines(app: ApplicationAudit, remarks: readonly Remark[]): readonly string[] {
-  const { findings, promote, verdict } = app;
+  const { findings, names } = app;
   return [
     formatHeadline(app),
+    ...(names.length > 1 ? [`  Names: ${names.join(', ')}`] : []),
     ...findings.flatMap(({ verdict, what, fix }) => [`  ${MARKS[verdict]} ${what}`, `      fix: ${fix}`]),
-    ...(promote === null || verdict === 'not-ready'
-      ? []
-      : [`  A promote (${promote.methodTitle}): ${promote.steps.map(({ title }) => title).join('; ')}`]),
     ...listRemarkLines(remarks),
     '',
   ];

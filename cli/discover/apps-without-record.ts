@@ -89,6 +89,7 @@ export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory
     return {
       ...app,
       title: hasOneGateway ? workload.title : app.title,
+      isBackendGuessed: true,
       ecsClusterNames: workload.ecsClusterNames,
       loadBalancerArn: workload.balancers[0]?.arn,
       targetGroupArns: workload.balancers.flatMap(({ arn }) => listTargetGroupArnsBehind(arn, inventory.home)),

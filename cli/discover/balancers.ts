@@ -69,12 +69,13 @@ export function findCounterpartBalancer(
       findCounterpart(group, otherInventory.scalingGroups.items, getName, regions),
     ),
   ];
-  const counterpartBalancer = findSoleUserFacingBalancer(
-    findBalancersForGroups(
-      counterparts.flatMap((each) => each?.targetGroupArns ?? []),
-      otherInventory,
-    ),
+  const candidates = findBalancersForGroups(
+    counterparts.flatMap((each) => each?.targetGroupArns ?? []),
+    otherInventory,
   );
+  // A service may be behind a public and an internal load balancer. The internal one's users must stay internal.
+  const alike = candidates.filter(({ isInternal }) => isInternal === balancer.isInternal);
+  const counterpartBalancer = findSoleUserFacingBalancer(alike.length > 0 ? alike : candidates);
   if (counterpartBalancer !== undefined) return toKnownResult(counterpartBalancer);
   const listings = [sourceInventory.loadBalancers, otherInventory.loadBalancers] as const;
   const [ownStack, otherStack] = listings.map(({ items }) =>

@@ -139,3 +139,13 @@ export function describeGuess({ by }: DatabaseChoice, id: string): string | unde
   if (by === 'name') return `its database is ${id}, judging by the name`;
   return by === 'elimination' ? `its database is ${id}, the only one that no other service names` : undefined;
 }
+
+/** Returns the chosen database if it is the only candidate, and the variables of these services name it. */
+export function findNamedDatabase(
+  { by, candidates: [chosen, other] }: DatabaseChoice,
+  services: readonly EcsService[],
+  inventory: Inventory,
+): Candidate | undefined {
+  if (by !== 'variable' || chosen?.home === undefined || other !== undefined) return undefined;
+  return listNamedDatabases(listVariables(services), 'home', inventory).includes(chosen.home) ? chosen : undefined;
+}

@@ -4,13 +4,16 @@ import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '.
 import { requireWritableOutput } from '../files.ts';
 import { requireMode } from '../init-mode.ts';
 import { type RegionPair, requireRegionPair, runWithUsageErrors, UsageError } from '../usage.ts';
-import { type ApplicationDraft, draftApplications } from './draft.ts';
+import type { ApplicationDraft } from './application-draft.ts';
+import { draftApplications } from './draft.ts';
 import { createEmptyInventory, mergeInventories } from './inventory.ts';
+import { listMembers } from './merge.ts';
 import { readAccount } from './read-account.ts';
 import { AccountReader } from './reader.ts';
 import { readTerraform } from './terraform.ts';
 import { type DiscoverySources, type InitAnswers, NO_ANSWERS, type RenderedConfig, renderConfig } from './write.ts';
 import { writeDraftConfigFile } from './write-draft.ts';
+import { formatNameList } from './yaml.ts';
 
 const USAGE = `usage: muster discover --home REGION --standby REGION [--tfstate FILE...] [--mode MODE] [--out FILE] [--force] [--offline]
 
@@ -19,6 +22,7 @@ const USAGE = `usage: muster discover --home REGION --standby REGION [--tfstate 
   --standby REGION  the region that takes over
   --tfstate FILE... also read these Terraform states, from 'terraform state pull' or 'terraform show -json'; - is standard input
   --mode MODE       what Muster may do to all applications: observe, drill or move (default move)
+  --leave-out APP   do not write this application, such as a test stage; can be repeated
   --out FILE        where to write (default muster.yaml); - is standard output
   --force           overwrite an existing file
   --offline         read only the Terraform state files, not the account
@@ -39,6 +43,7 @@ async function discover(args: readonly string[]): Promise<number> {
       standby: { type: 'string' },
       tfstate: { type: 'string', multiple: true },
       mode: { type: 'string', default: 'move' },
+      'leave-out': { type: 'string', multiple: true },
       out: { type: 'string' },
       force: { type: 'boolean' },
       offline: { type: 'boolean' },
@@ -55,7 +60,12 @@ async function discover(args: readonly string[]): Promise<number> {
   const outPath = values.out ?? 'muster.yaml';
   // Check the output path first, because reading the account takes minutes.
   if (outPath !== '-') await requireWritableOutput('--out', outPath, values.force === true);
-  const scope = { pair, stateFiles: listStateFiles(values.tfstate, positionals), isOffline: values.offline === true };
+  const scope = {
+    pair,
+    stateFiles: listStateFiles(values.tfstate, positionals),
+    isOffline: values.offline === true,
+    leftOut: values['leave-out'],
+  };
   const result = await runDiscovery(scope, { ...NO_ANSWERS, mode });
   if (typeof result === 'number') return result;
   if (outPath === '-') process.stdout.write(result.text);
@@ -78,6 +88,8 @@ export interface DiscoveryScope {
   readonly pair: RegionPair;
   readonly stateFiles: readonly string[];
   readonly isOffline: boolean;
+  /** The values of `--leave-out`: names of drafts before they are merged. */
+  readonly leftOut?: readonly string[] | undefined;
 }
 
 export interface DiscoveryResult extends RenderedConfig {
@@ -88,7 +100,7 @@ export interface DiscoveryResult extends RenderedConfig {
 
 /** Reads all sources and returns the drafted muster.yaml. On failure, prints the reason and returns the exit status. */
 export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers): Promise<DiscoveryResult | number> {
-  const discovery = await readDiscovery(scope);
+  const discovery = await readKeptDrafts(scope);
   return typeof discovery === 'number' ? discovery : renderDiscovery(discovery, answers);
 }
 
@@ -102,8 +114,37 @@ export function renderDiscovery(discovery: Discovery, answers: InitAnswers): Dis
   return { ...renderConfig(drafts, answers, discovery), failedReadCount, callerArn };
 }
 
+/** Like `readDiscovery`, without the drafts that `--leave-out` names. Throws UsageError if it names others, or all. */
+export async function readKeptDrafts(scope: DiscoveryScope): Promise<Discovery | number> {
+  const discovery = await readDiscovery(scope);
+  const { leftOut = [] } = scope;
+  if (typeof discovery === 'number' || leftOut.length === 0 || discovery.drafts.length === 0) return discovery;
+  requireKnownNames(
+    '--leave-out',
+    leftOut,
+    discovery.drafts.flatMap(listMembers).map(({ name }) => name),
+  );
+  const drafts = discovery.drafts.filter(({ isLeftOut }) => !isLeftOut);
+  if (drafts.length === 0) throw createAllLeftOutError();
+  return { ...discovery, drafts, leftOut };
+}
+
+export const createAllLeftOutError = (): UsageError =>
+  new UsageError('--leave-out names every application that was found', 'Keep at least one.');
+
+export function requireKnownNames(flag: string, given: readonly string[], known: readonly string[]): void {
+  const stranger = given.find((name) => !known.includes(name));
+  if (stranger !== undefined)
+    throw new UsageError(`${flag}: there is no application '${stranger}'`, `Name one of: ${formatNameList(known)}.`);
+}
+
 /** Returns the drafted applications with their sources, or prints why there are none and returns the exit status. */
-export async function readDiscovery({ pair, stateFiles, isOffline }: DiscoveryScope): Promise<Discovery | number> {
+export async function readDiscovery({
+  pair,
+  stateFiles,
+  isOffline,
+  leftOut = [],
+}: DiscoveryScope): Promise<Discovery | number> {
   if (isOffline && stateFiles.length === 0) throw new UsageError('--offline needs at least one --tfstate');
   const stateInventory = stateFiles.length === 0 ? undefined : await readTerraform(stateFiles, pair);
   const identity = isOffline ? undefined : await checkCredentials(pair.standby);
@@ -118,7 +159,7 @@ export async function readDiscovery({ pair, stateFiles, isOffline }: DiscoverySc
     stateInventory === undefined ? accountInventory : mergeInventories(accountInventory, stateInventory);
   const callerArn = identity?.arn;
   return {
-    drafts: draftApplications(inventory),
+    drafts: draftApplications(inventory, { leftOut }),
     pair,
     account: accountInventory.account,
     callerArn,
@@ -165,7 +206,7 @@ export function formatDiscoverySummary(
     ...(noteCount === 0
       ? []
       : [
-          `Read ${noteCount === 1 ? 'the line' : `the ${noteCount} lines`} marked NOTE: what is not moved, or not as it seems.`,
+          `Read ${noteCount === 1 ? 'the line' : `the ${noteCount} lines`} marked NOTE. ${noteCount === 1 ? 'It names' : 'They name'} what Muster does not move or could not check.`,
         ]),
     ...(failedReadCount === 0
       ? []

@@ -18,12 +18,14 @@ import type {
   ScalingTarget,
   ScheduledScaling,
 } from './inventory.ts';
-import { createLookup, memoize } from './lookup.ts';
+import { createLookup, indexBy, memoize } from './lookup.ts';
+import { listNamedDatabases } from './named-databases.ts';
 import { claimUniqueName, searchCounterpart, toConfigKey, toNameStem } from './names.ts';
 import { pairByBalancer } from './pair-by-balancer.ts';
 import { pairByLogicalId } from './pair-by-logical-id.ts';
 import { pairBySuffix } from './pair-by-suffix.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult, toSearchResult } from './search-result.ts';
+import { listVariables } from './variables.ts';
 
 export interface Capacity {
   readonly min: number;
@@ -55,6 +57,10 @@ export const listEcsServices = (services: readonly ServiceDraft[], side: Side): 
     if (side === 'home') return resources.home;
     return resources.standby.kind === 'known' ? resources.standby.value : [];
   });
+
+/** Identifies a service by its resource in home. */
+export const getServiceKey = ({ resources: { home } }: ServiceDraft): string =>
+  'cluster' in home ? getQualifiedServiceName(home) : home.name;
 
 export interface ServicesDraft {
   readonly services: Listing<ServiceDraft>;
@@ -256,13 +262,14 @@ function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventor
 
 /**
  * Returns the services behind the load balancer, and all others in the same ECS clusters. It claims them, so that no
- * other application gets them.
+ * other application gets them, unless they are behind its load balancer too.
  */
 export function claimServices(
   app: DiscoveredApp,
-  home: RegionInventory,
+  inventory: Inventory,
   { claimedResources, apps }: { readonly claimedResources: Set<string>; readonly apps: readonly DiscoveredApp[] },
 ): readonly EcsService[] {
+  const { home } = inventory;
   const homeServices = home.services.items;
   const servicesBehindBalancer = findServicesBehind(homeServices, app.targetGroupArns);
   const knownClusters = [...app.ecsClusterNames, ...servicesBehindBalancer.map((service) => service.cluster)];
@@ -276,10 +283,15 @@ export function claimServices(
     homeServices,
     app.targetGroupArns.length > 0 ? app.ecsClusterNames : clusters,
   );
-  // In a shared cluster, a service without a target group belongs to the application that it is named after.
+  // In a shared cluster, a service without a target group belongs to the application that it is named after, or else
+  // to one that names the same database.
   const belongsToOtherApp = (service: EcsService): boolean => {
-    const namedApps = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
-    return !namedApps.includes(app) && namedApps.some((other) => isRunningInCluster(service.cluster, other, home));
+    if (service.targetGroupArns.length > 0) return false;
+    const namedApps = findAppsNamedIn(apps, service.name);
+    if (namedApps.includes(app)) return false;
+    if (namedApps.some((other) => isRunningInCluster(service.cluster, other, home))) return true;
+    const databaseUsers = indexAppsByDatabase(apps, inventory)(listDatabaseKeys(service, inventory));
+    return databaseUsers.length > 0 && !databaseUsers.includes(app);
   };
   const candidateServices = new Set([
     ...clusterServices,
@@ -287,7 +299,9 @@ export function claimServices(
     ...findServicesWithoutBalancer(homeServices, clusters),
   ]);
   const servicesToClaim = [...candidateServices].filter(
-    (service) => !claimedResources.has(getQualifiedName(service)) && !belongsToOtherApp(service),
+    (service) =>
+      servicesBehindBalancer.includes(service) ||
+      (!claimedResources.has(getQualifiedName(service)) && !belongsToOtherApp(service)),
   );
   for (const service of servicesToClaim) claimedResources.add(getQualifiedName(service));
   return servicesToClaim.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
@@ -295,3 +309,27 @@ export function claimServices(
 
 const isRunningInCluster = (cluster: string, app: DiscoveredApp, { services }: RegionInventory): boolean =>
   findServicesBehind(services.items, app.targetGroupArns).some((service) => service.cluster === cluster);
+
+/** Returns a key for each database that a service names. Services of different ECS clusters share no key. */
+const listDatabaseKeys = (service: EcsService, inventory: Inventory): readonly string[] =>
+  listNamedDatabases(listVariables([service]), 'home', inventory).map(({ id }) => `${service.cluster} ${id}`);
+
+const indexAppsByDatabase = memoize((apps: readonly DiscoveredApp[], inventory: Inventory) =>
+  indexBy(apps, ({ targetGroupArns }) =>
+    findServicesBehind(inventory.home.services.items, targetGroupArns).flatMap((service) =>
+      listDatabaseKeys(service, inventory),
+    ),
+  ),
+);
+
+/** Returns the services that are an application's beyond doubt: behind its load balancer, or in a cluster of its own. */
+export function listCertainServices(app: DiscoveredApp, { services }: RegionInventory): readonly EcsService[] {
+  if (app.isBackendGuessed) return [];
+  const behind = findServicesBehind(services.items, app.targetGroupArns);
+  const ownClusters = [...new Set(behind.map(getCluster))].filter((cluster) =>
+    findServicesByCluster(services.items, cluster).every(
+      (each) => each.targetGroupArns.length === 0 || behind.includes(each),
+    ),
+  );
+  return [...behind, ...findServicesByCluster(services.items, [...app.ecsClusterNames, ...ownClusters])];
+}

@@ -40,10 +40,16 @@ function parseVariable(name: string, value: string): Variable {
   };
 }
 
-/** Returns the variables of all containers of a task definition. A variable that a secret fills names no resource. */
+const ENVIRONMENT_FILE = { name: 'environmentFiles', value: '' };
+
+/** Returns the variables of all containers of a task definition. A secret or a file of variables names no resource. */
 export const parseVariables = (containerDefinitions: unknown): readonly Variable[] =>
   asBlocks(containerDefinitions)
-    .flatMap((container) => [...asBlocks(container['environment']), ...asBlocks(container['secrets'])])
+    .flatMap((container) => [
+      ...asBlocks(container['environment']),
+      ...asBlocks(container['secrets']),
+      ...asBlocks(container['environmentFiles']).map(() => ENVIRONMENT_FILE),
+    ])
     .map((entry) => parseVariable(asString(entry['name']), asString(entry['value'])))
     .filter(({ name }) => name !== '');
 

@@ -1,8 +1,8 @@
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../core/aws/aurora-instances.ts';
 import type { RegionPair } from '../usage.ts';
+import type { ApplicationDraft, WorkerDraft } from './application-draft.ts';
 import { describeGuess } from './choose-database.ts';
 import { REPLICA_NAME_SUFFIX } from './database.ts';
-import type { ApplicationDraft, WorkerDraft } from './draft.ts';
 import { renderEksService } from './eks.ts';
 import type { SearchResult } from './search-result.ts';
 import type { Capacity, ServiceDraft } from './services.ts';

@@ -1,4 +1,4 @@
-import type { ApplicationDraft } from './draft.ts';
+import type { ApplicationDraft } from './application-draft.ts';
 import type { Capacity, ServiceDraft } from './services.ts';
 import { renderFillIn, renderValueOrFillIn } from './yaml.ts';
 

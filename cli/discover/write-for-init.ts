@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { PrincipalArnSchema } from '../../core/base/config/value-schemas.ts';
 import { DEFAULT_PREFIX, getPagingTopicName } from '../../core/base/names.ts';
 import { findUnprovenSessionRole } from '../../core/base/people.ts';
-import type { ApplicationDraft } from './draft.ts';
+import type { ApplicationDraft } from './application-draft.ts';
 import { type Inventory, TEST_RECORD_PREFIX } from './inventory.ts';
 import { toYamlScalar } from './yaml.ts';
 

@@ -1,13 +1,15 @@
 import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { DEFAULT_PREFIX, getRunbookBucketName } from '../../core/base/names.ts';
+import type { ApplicationDraft } from './application-draft.ts';
 import { findBalancersForGroups, getQualifiedServiceName } from './balancers.ts';
 import { findSingleRegionChainEnd, isUnlistedBalancer, listPublicRecords, listRegionalNames } from './chains.ts';
 import { listDataNameNotes } from './data-names.ts';
 import { formatDatabaseName, listUsableDatabases } from './database.ts';
-import type { ApplicationDraft } from './draft.ts';
+import { listUserNames } from './discovered-app.ts';
 import { listEdgeNotes } from './edges.ts';
 import { renderEksServiceComment } from './eks.ts';
 import type { Inventory } from './inventory.ts';
+import { listMembers } from './merge.ts';
 import { listPrivateNameNotes } from './private-names.ts';
 import type { Listing } from './search-result.ts';
 import { listUnmovedNotes } from './unmoved.ts';
@@ -19,11 +21,10 @@ export function listUnmovedAndUnclaimedNotes(
   drafts: readonly ApplicationDraft[],
   inventory: Inventory,
 ): readonly string[] {
-  const movedNames = drafts.flatMap(({ traffic: { record, additionalNames, dependentNames = [] } }) =>
-    record.kind === 'known' ? [record.value, ...additionalNames, ...dependentNames] : [],
-  );
+  const members = drafts.flatMap(listMembers);
+  const movedNames = members.flatMap(({ traffic }) => listUserNames(traffic));
   const targets = new Set(
-    drafts
+    members
       .flatMap(({ traffic }) => [traffic.home, traffic.standby])
       .map((result) => result.kind === 'known' && result.value.target),
   );
@@ -65,6 +66,7 @@ function listUnclaimedNamesByLabel(
   const services = drafts.flatMap((draft) => draft.services.items);
   const claimedHosts = new Set([
     ...drafts
+      .flatMap(listMembers)
       .map(({ traffic }) => traffic.home)
       .map((result) => result.kind === 'known' && findSingleRegionChainEnd(inventory, result.value.target)?.host),
     ...findBalancersForGroups(

@@ -17,6 +17,7 @@ const FINDINGS: Readonly<Record<Audit['verdict'], readonly Finding['verdict'][]>
 /** Returns a result with the name in each of its texts. Its findings concern the standby's service. */
 export const buildApplicationAudit = (name: string, verdict: Audit['verdict']): ApplicationAudit => ({
   name,
+  names: [name],
   verdict,
   home: 'us-east-2',
   standby: 'us-west-2',

@@ -30,7 +30,7 @@ describe('non-interactive init', () => {
     const args = ['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'drill.yaml', '--mode'];
     expect(await cli.muster([...args, 'watch'])).toMatchObject({ status: 2 });
     const said = await cli.muster([...args, 'drill']);
-    expect(said.out.trim().split('\n').at(-1)).toMatch(/doctor --before-deploy --config '?drill.yaml/);
+    expect(said.out).toMatch(/Next:\n.* rehearse --config .*\n.* doctor --before-deploy --config '?drill.yaml/);
     expect((await written('drill.yaml')).applications['shop']?.mode).toBe('drill');
     const doctor = await cli.muster(['doctor', '--before-deploy', '--config', 'drill.yaml']);
     expect(doctor).toMatchObject({ status: 0, out: expect.stringContaining('cannot wait for an outage') });

@@ -102,7 +102,7 @@ export const toState = (parts: readonly Part[]) => ({
   resources: parts.map(([type, attributes]) => ({ mode: 'managed', type, name: 'x', instances: [{ attributes }] })),
 });
 
-const ANSWERS = {
+export const ANSWERS = {
   slackTeamId: 'T0TEAM',
   slackAppId: 'A0APP',
   slackChannelId: 'C0CHANNEL',

@@ -18,7 +18,7 @@ const PART_TITLES: Readonly<Record<Part['kind'], string>> = {
   cache: 'Cache',
 };
 
-/** Further parts of a kind are drawn only if they have a finding. */
+/** Further parts of a kind are drawn only if they have a finding. Every entrance is drawn. */
 const MAX_PARTS_OF_KIND = 3;
 
 /** Draws the users and both regions. It uses HTML boxes, because SVG does not wrap long names. */
@@ -26,12 +26,19 @@ export function renderDiagram(app: ApplicationAudit): Markup {
   if (app.parts.length === 0) return EMPTY_MARKUP;
   const parts = app.parts.filter(
     (part) =>
+      part.kind === 'traffic' ||
       app.parts.filter(({ kind }) => kind === part.kind).indexOf(part) < MAX_PARTS_OF_KIND ||
       app.findings.some((finding) => finding.part === part.id),
   );
   const hiddenCount = app.parts.length - parts.length;
-  const traffic = parts.find(({ kind }) => kind === 'traffic');
-  const users = renderBox(app, 'Users', traffic?.name ?? '', ({ part, side }) => part === traffic?.id && side === null);
+  const entrances = parts.filter(({ kind }) => kind === 'traffic');
+  const names = app.names.join(', ') || (entrances[0]?.name ?? '');
+  const users = renderBox(
+    app,
+    'Users',
+    names,
+    ({ part, side }) => side === null && entrances.some(({ id }) => id === part),
+  );
   return html`<figure class="diagram" aria-label="The two regions of ${app.name}"><div class="users">${users}</div>
 <div class="regions">${SIDES.map((side) => renderRegion(app, parts, side))}</div>
 ${hiddenCount === 0 ? '' : html`<p class="legend">Not drawn: ${formatCount(hiddenCount, 'part')} without a finding.</p>`}</figure>`;

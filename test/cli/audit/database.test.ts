@@ -4,13 +4,20 @@ import { app, discover, endpoint, instance, replicated, task } from '../discover
 import { HOME, type Part, STANDBY } from '../terraform-shapes.ts';
 
 const NAMES_X = app({ DB: endpoint('x') });
+const HAS_SECRET = app({ DB: '' });
 
 test.each<[string, Part[], RegExp]>([
   ['a replicated database', [...NAMES_X, ...replicated('x'), instance('app-old')], /^$/],
   ['no database', app(), /^$/],
   ['a named database without a copy', [...NAMES_X, instance('x'), instance('y', STANDBY)], /^fail x $/],
-  ['a database called like its cluster', [...app(), instance('acme-db'), instance('y')], /^fail acme-db .*the name/],
-  ['the only database', [...app(), instance('x')], /^fail x .*only one/],
+  [
+    'a database called like its cluster',
+    [...HAS_SECRET, instance('acme-db'), instance('y')],
+    /^fail acme-db .*the name/,
+  ],
+  ['the only database', [...HAS_SECRET, instance('x')], /^fail x .*only one/],
+  ['no variable, and one database', [...app(), instance('x')], /^unknown .*no variable or secret.* x has no copy/],
+  ['no variable, and a database of its name', [...app(), instance('app-db')], /^unknown .*no variable or secret/],
   [
     'an unclaimed replica beside it',
     [...app(), instance('acme-db'), ...replicated('bi')],

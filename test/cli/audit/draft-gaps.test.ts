@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { toDiscoveredSubject } from '../../../cli/audit/sources.ts';
-import { type ApplicationDraft, draftApplications } from '../../../cli/discover/draft.ts';
+import type { ApplicationDraft } from '../../../cli/discover/application-draft.ts';
+import { draftApplications } from '../../../cli/discover/draft.ts';
 import { type AliasOrCname, createEmptyInventory, type Inventory } from '../../../cli/discover/inventory.ts';
 import {
   toCompleteListing,

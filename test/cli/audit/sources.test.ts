@@ -2,8 +2,18 @@ import { ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balan
 import { RDSClient } from '@aws-sdk/client-rds';
 import { afterEach, expect, test, vi } from 'vitest';
 import { readDiscoveredSubjects } from '../../../cli/audit/sources.ts';
-import { app, discover, endpoint, instance, replicated, site } from '../discover/accounts.ts';
-import { balancer, HOME, listener, type Part, STANDBY } from '../terraform-shapes.ts';
+import {
+  app,
+  discover,
+  endpoint,
+  entrance,
+  globalCluster,
+  instance,
+  replicated,
+  site,
+  writer,
+} from '../discover/accounts.ts';
+import { alias, balancer, HOME, host, listener, type Part, STANDBY } from '../terraform-shapes.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -38,7 +48,7 @@ test.each([
   ['Its backups there could not be read', undefined],
 ])('backups only extend the failure of a database: %s', async (text, answer) => {
   vi.spyOn(RDSClient.prototype, 'send').mockImplementation(async () => answer ?? Promise.reject(new Error('denied')));
-  expect(await readSubjects(...app(), instance('x'))).toMatchObject([
+  expect(await readSubjects(...app({ DB: '' }), instance('x'))).toMatchObject([
     {
       gaps: [{ verdict: 'fail', what: `the database x has no standby in ${STANDBY}. ${text}` }],
       assumed: expect.arrayContaining([expect.stringContaining('is x, the only one')]),
@@ -72,5 +82,23 @@ test.each<[string, boolean, Part[]]>([
   expect(await readSubjects(...app(), ...replicated('x'), ...parts)).toMatchObject([
     { name: 'app', gaps: [], app: { database: { home: 'x' } } },
     ...(hasEntry ? [{ name: 'billing', gaps: [{ verdict: 'unknown' }] }] : []),
+  ]);
+});
+
+test('an entrance without a standby or a name has its own finding, and the others are still checked', async () => {
+  const lone = [...site(HOME, 'blog', { DB: writer('orders') }), alias('blog.desk.example', host(HOME, 'blog'))];
+  const nameless = entrance('pay').slice(0, -1);
+  expect(
+    await readSubjects(...globalCluster('orders'), ...lone, ...nameless, ...entrance('www'), ...entrance('api')),
+  ).toMatchObject([
+    {
+      names: ['www.desk.example', 'api.desk.example', 'blog.desk.example'],
+      app: { traffic: { strategy: 'record', entrances: [{ record: 'api.desk.example' }] } },
+      gaps: [
+        { verdict: 'fail', part: 'traffic blog.desk.example', fix: expect.stringContaining('--leave-out blog') },
+        { verdict: 'fail', part: 'service blog-cluster/web' },
+        { verdict: 'unknown', what: expect.stringMatching(/^pay-1.*: no public DNS record/) },
+      ],
+    },
   ]);
 });

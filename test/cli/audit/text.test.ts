@@ -19,6 +19,11 @@ test('a line that applications share is printed once, under their names', () => 
 
 test('a sole application keeps its lines', () => {
   expect(formatAudit(buildAudit('ready', [buildApp('a', ['loss'])]))).toContain(
-    '(a): a\n  Assumed: loss\n  Not checked: writes\n',
+    'push a`\n  Assumed: loss\n  Not checked: writes\n',
   );
+});
+
+test('an application with several DNS names lists them', () => {
+  const app = { ...buildApp('a', []), names: ['www.example.com', 'api.example.com'] };
+  expect(formatAudit(buildAudit('ready', [app]))).toContain('\n  Names: www.example.com, api.example.com\n');
 });

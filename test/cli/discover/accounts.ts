@@ -80,6 +80,13 @@ export const app = (home: Variables = {}, standby: Variables = {}): Part[] => [
   alias('app.desk.example', host(HOME, 'acme')),
 ];
 
+/** A load balancer in both regions with the name NAME.desk.example, whose tasks at home name a database. */
+export const entrance = (name: string, DB = writer('orders'), options = {}): Part[] => [
+  ...site(HOME, name, { DB }, options),
+  ...site(STANDBY, name, {}, options),
+  alias(`${name}.desk.example`, host(HOME, name)),
+];
+
 /** Returns what discovery finds in an account that has exactly these resources. */
 export async function discover(...parts: readonly Part[]) {
   const pair = { home: HOME, standby: STANDBY };

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type ApplicationDraft, draftApplications } from '../../../cli/discover/draft.ts';
+import type { ApplicationDraft } from '../../../cli/discover/application-draft.ts';
+import { draftApplications } from '../../../cli/discover/draft.ts';
 import {
   type AliasOrCname,
   createEmptyRegion,
@@ -394,7 +395,6 @@ test('discover adds a region that Muster does not know to `newRegions`', () => {
 
 test('discover drafts no application for a batch service that runs only at home', () => {
   const home = region('us-east-1', [], { services: toCompleteListing([service('batch', 'import')]) });
-  expect(draftApplications(inventory([], { home, globalClusters: toCompleteListing([global('reports')]) }))).toEqual(
-    [],
-  );
+  const globalClusters = toCompleteListing([global('reports')]);
+  expect(draftApplications(inventory([], { home, globalClusters }))).toEqual([]);
 });

@@ -1,0 +1,56 @@
+import type { CacheConfig } from '../../core/base/config/cache.ts';
+import type { StoreConfig } from '../../core/base/config/data.ts';
+import type { NameSwitch } from '../../core/drivers/route53-name.ts';
+import type { Candidate, DatabaseChoice } from './choose-database.ts';
+import type { DatabaseDraft } from './database.ts';
+import type { TrafficDraft } from './discovered-app.ts';
+import type { EksDraft } from './eks.ts';
+import type { HomeNeed } from './home-needs.ts';
+import type { Listing, SearchResult } from './search-result.ts';
+import type { ServiceDraft } from './services.ts';
+import type { WorkerPair } from './workers.ts';
+
+/** The draft of one application. A value that the sources do not show is marked `not seen`, and never omitted. */
+export interface ApplicationDraft {
+  readonly name: string;
+  readonly database: SearchResult<DatabaseDraft>;
+  readonly databaseChoice: DatabaseChoice;
+  /** The one database that the variables of its own services name. Undefined if `database` rests on any guess. */
+  readonly namedDatabase?: Candidate | undefined;
+  /** Set if another application has the same `namedDatabase`, with the reason why the two were not merged. */
+  readonly databaseOwner?: { readonly name: string; readonly reason: string };
+  /** True if it runs only on ECS, and its tasks have no variable or secret that could hold a database's address. */
+  readonly hasNoVariables?: boolean;
+  /** The drafts with the same `namedDatabase` that were merged into this one. */
+  readonly merged?: readonly ApplicationDraft[];
+  /** The merged drafts that get an entry in `traffic.entrances`. */
+  readonly entrances?: readonly ApplicationDraft[];
+  /** True if `--leave-out` names it. Such a draft is never merged. */
+  readonly isLeftOut?: boolean;
+  readonly homeNeeds: readonly HomeNeed[];
+  readonly switches: readonly NameSwitch[];
+  readonly services: Listing<ServiceDraft>;
+  /** True if no target group links `services` to the application, so that they are a guess. */
+  readonly areServicesGuessed?: boolean | undefined;
+  /** Set if the application runs on EKS, or seems to. `services` is then incomplete. */
+  readonly eks?: EksDraft | undefined;
+  /** The services that are known to have no counterpart in the standby. They are not in `services`. */
+  readonly homeOnlyServices: readonly string[];
+  readonly unclaimedServices: readonly string[];
+  readonly workers: readonly WorkerDraft[];
+  /** The application's replicated DynamoDB tables and S3 buckets, and the tables of home that its standby names. */
+  readonly stores: readonly StoreConfig[];
+  readonly caches: readonly CacheConfig[];
+  readonly traffic: TrafficDraft;
+  /** The health check path of the user-facing target group. */
+  readonly healthPath: SearchResult<string>;
+  /** The port of home's load balancer, if users reach it directly and without TLS. */
+  readonly httpOnlyPort: number | undefined;
+  /** Notes for a person who checks the draft, a line each. */
+  readonly notes: readonly string[];
+}
+
+/** A schedule, EventBridge rule or event source mapping that is enabled in one region only. */
+export interface WorkerDraft extends WorkerPair {
+  readonly name: string;
+}

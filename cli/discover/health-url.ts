@@ -1,0 +1,28 @@
+import { isWildcardName } from '../../core/aws/alias.ts';
+import type { ApplicationDraft } from './application-draft.ts';
+import { toYamlScalar } from './yaml.ts';
+
+export function findHealthUrl({
+  traffic: { record, healthHost },
+  healthPath,
+  httpOnlyPort,
+}: ApplicationDraft): string | undefined {
+  const path = healthPath.kind === 'known' ? healthPath.value : '/';
+  if (record.kind !== 'known') return undefined;
+  const host = healthHost ?? record.value;
+  if (httpOnlyPort === undefined) return `https://${host}${path}`;
+  return `http://${host}${httpOnlyPort === 80 ? '' : `:${httpOnlyPort}`}${path}`;
+}
+
+/** Renders the key `healthUrl`, or returns undefined if the DNS name was not seen. */
+export function renderHealthUrl(draft: ApplicationDraft): string | undefined {
+  const { record } = draft.traffic;
+  const healthUrl = findHealthUrl(draft);
+  const wildcardHint =
+    record.kind === 'known' && isWildcardName(record.value)
+      ? 'any host that the wildcard covers and the application serves; '
+      : '';
+  const source =
+    draft.healthPath.kind === 'known' ? "the target group's health check path" : 'no health check path was seen';
+  return healthUrl && `      healthUrl: ${toYamlScalar(healthUrl)} # CHECK: ${wildcardHint}${source}`;
+}
