@@ -12,6 +12,29 @@ const ROLE_NAMES: Readonly<Record<RequiredRole, string>> = {
 
 const toSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 
+/** The lines that many help texts have. The page explains these options once. */
+const COMMON_OPTION_PATTERNS = [
+  /^ {2}--config FILE +(another muster\.yaml|the configuration[a-z ]* \(default:? muster\.yaml( here, else the example)?\))$/,
+  /^ {2}--json +print one JSON object and nothing else$/,
+  /^ {2}--seed N +draws /,
+  /^ {2}--app NAME .*\(default: the first\)$/,
+];
+const COMMON_OPTIONS_TEXT = `These options mean the same in each command whose usage names them, unless it says otherwise:
+
+- \`--config FILE\` names the configuration. The default is \`muster.yaml\`. If there is none, simulations play the example.
+- \`--json\` prints one JSON object and nothing else.
+- \`--seed N\` draws a simulation's durations and events. The same seed gives the same run, and the default is 1.
+- \`--app NAME\` chooses the application to simulate. The default is the first.`;
+
+/** Removes the explanation of each common option that the first line of the usage names. */
+function omitCommonOptions(help: string): string {
+  const lines = help.split('\n');
+  const isInUsage = (line: string): boolean => lines[0]?.includes(`[${line.trim().split(' ')[0]}`) === true;
+  return lines
+    .filter((line) => !(COMMON_OPTION_PATTERNS.some((pattern) => pattern.test(line)) && isInUsage(line)))
+    .join('\n');
+}
+
 /** Captures a command's `--help` output as a code block. Spawning a process per command would take ten times as long. */
 async function renderHelp(printHelp: () => Promise<number>): Promise<string> {
   const { log } = console;
@@ -22,11 +45,11 @@ async function renderHelp(printHelp: () => Promise<number>): Promise<string> {
   } finally {
     console.log = log;
   }
-  return `\`\`\`text\n${lines.join('\n')}\n\`\`\``;
+  return `\`\`\`text\n${omitCommonOptions(lines.join('\n'))}\n\`\`\``;
 }
 
 async function renderLocalCommands(): Promise<string> {
-  const parts: string[] = [];
+  const parts = [COMMON_OPTIONS_TEXT];
   for (const [name, { run }] of Object.entries(LOCAL_COMMANDS)) {
     const help = await renderHelp(() => run(['--help']));
     parts.push(`### muster ${name}`, help);

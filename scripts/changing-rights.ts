@@ -27,8 +27,9 @@ const formatNames = (names: readonly string[]): string =>
 
 /** Returns the security page with its table of the rights that change an application, by mode. */
 export function renderSecurityPage(page: string): string {
-  const modes: readonly Mode[] = ['observe', 'drill', 'move'];
+  const modes: readonly Mode[] = ['drill', 'move'];
   const changesByMode = modes.map((mode) => listChanges(buildEveryKind(() => ({ mode }))));
+  const observeActions = listChanges(buildEveryKind(() => ({ mode: 'observe' }))).map(({ action }) => action);
   const allChanges = changesByMode.flat();
   const withoutDeletion = listChanges(buildEveryKind(() => ({ mayDelete: false })));
   const deletions = allChanges.filter(
@@ -45,10 +46,10 @@ export function renderSecurityPage(page: string): string {
   const lines = [
     "The functions whose roles have each right, by the application's `mode`. The table covers every kind of database, service and",
     'traffic: a deployment gets only the rights that its `muster.yaml` needs. [Modes](#modes) says where IAM cannot tell two',
-    'applications apart.',
+    `applications apart. **Rights of the mode \`observe\` that change an application: ${formatNames(observeActions)}.**`,
     '',
-    '| right | `observe` | `drill` | `move` |',
-    '|---|---|---|---|',
+    '| right | `drill` | `move` |',
+    '|---|---|---|',
     ...[...rows.values()].map((actions) => `| ${formatNames(actions)} | ${formatRoles(actions[0] ?? '')} |`),
     '',
     "- With `drill`, these rights reach only the standby's capacity, the name in `drill.record`, and your smoke tests.",

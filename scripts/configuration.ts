@@ -133,6 +133,12 @@ function defaultOf(path: string, places: ReadonlyMap<string, readonly Place[]>):
 
 const linked = (text: string): string => text.replaceAll(/docs\/([\w/-]+\.md)(#[\w-]+)?/g, '[$1](../$1$2)');
 
+/** Returns a reference to an earlier section that has this key with the same text, or undefined if none has. */
+function referToSameKey(section: string, key: string, text: string): string | undefined {
+  const [first] = Object.entries(CONFIG_DESCRIPTIONS).find(([, { keys }]) => keys[key] === text) ?? [];
+  return first === section ? undefined : `As in \`${first}\`.`;
+}
+
 const KEYS = '\n## Keys\n';
 
 /** Returns the page with the keys of today behind the part that people write. */
@@ -141,7 +147,7 @@ export function configurationPage(page: string, schema: Node): string {
   const sections = Object.entries(CONFIG_DESCRIPTIONS).map(([section, { description, keys }]) => {
     const rows = Object.entries(keys).map(([key, text]) => {
       const [one = key] = unfolded(key);
-      return `| \`${key}\` | ${defaultOf(pathOf(section, one), places)} | ${linked(text)} |`;
+      return `| \`${key}\` | ${defaultOf(pathOf(section, one), places)} | ${referToSameKey(section, key, text) ?? linked(text)} |`;
     });
     const heading = section === '' ? [] : [`### \`${section}\``, linked(description), ''];
     return [...heading, '| key | default | meaning |', '|---|---|---|', ...rows].join('\n');

@@ -1,9 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { fillPlaceholders } from '../core/base/placeholders.ts';
-import { isStepId } from '../core/engine/steps.ts';
 import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
-import { getStepDefinition } from '../core/operations/registry.ts';
 import { loadConfigFile } from '../infra/config-file.ts';
 import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import type { Grant } from '../infra/grants/grant.ts';
@@ -17,18 +15,21 @@ const RIGHTS_PAGE = file('docs/reference/rights.md');
 const plain = (text: string): string =>
   fillPlaceholders(text, { partition: 'aws' }).replaceAll(':111122223333:', ':<account>:');
 
+/** The page gives this reason for `*` once, in its introduction. */
+const NO_RESOURCE_LEVEL_PATTERN = /^[\w ]+ no resource-level permissions?$/;
+
 function line({ sid, actions, resources, conditions, wildcardReason }: Grant): string {
   const when = conditions === undefined ? '' : `; when ${JSON.stringify(conditions)}`;
-  const why = wildcardReason === undefined ? '' : `; ${wildcardReason}`;
+  const isUsualReason = resources.join() === '*' && NO_RESOURCE_LEVEL_PATTERN.test(wildcardReason ?? '');
+  const why = wildcardReason === undefined || isUsualReason ? '' : `; ${wildcardReason}`;
   return plain(`- \`${sid}\` ${actions.join(', ')} on ${resources.join(', ')}${when}${why}`);
 }
 
 /** A statement that so many functions have is described once, above them. */
-const SHARED_BY = 5;
+const SHARED_BY = 2;
 
 interface Section {
   readonly name: string;
-  readonly rights: string | undefined;
   /** `<itself>` is the name of the function. */
   readonly lines: readonly string[];
 }
@@ -48,31 +49,38 @@ function sharedIn(sections: readonly Section[]): readonly string[] {
 /** `LedgerRead`, in its back quotes. */
 const sidIn = (text: string): string => /`\w+`/.exec(text)?.[0] ?? '';
 
+/** Replaces the reason for a wildcard by a reference, if an earlier statement of the function has given it. */
+function referToEarlierReason(text: string, index: number, lines: readonly string[]): string {
+  const reason = /; [^{};]+$/.exec(text)?.[0];
+  const earlier = reason && lines.slice(0, index).find((other) => other.endsWith(reason));
+  return earlier ? text.replace(reason, `; see ${sidIn(earlier)}`) : text;
+}
+
 /** Returns the rights of each function for the example `muster.yaml`, as one page that a review can read. */
 export function rightsPage(): string {
   const deployment = createDeploymentTarget(loadConfigFile(file('muster.yaml')), 'muster');
   const sections = MAIN_FUNCTIONS.map((spec): Section => {
     const name = `muster-${spec.name}`;
-    const id = spec.name.replace(/^step-/, '');
-    const isStep = spec.name.startsWith('step-') && isStepId(id);
     return {
       name,
-      rights: isStep ? getStepDefinition(id).permissions.join(', ') || 'none' : undefined,
       lines: getFunctionGrants(spec, deployment, ARN_STAND_INS).map((grant) =>
         line(grant).replaceAll(`/${name}:`, '/<itself>:'),
       ),
     };
   });
   const shared = sharedIn(sections);
-  const text = ({ name, rights, lines }: Section): string => {
+  const steps = sections.filter(({ name }) => name.startsWith('muster-step-'));
+  const ofEveryStep = shared.filter((each) => steps.every(({ lines }) => lines.includes(each)));
+  const text = (section: Section): string => {
+    const { name } = section;
+    const lines = section.lines.filter((each) => !(steps.includes(section) && ofEveryStep.includes(each)));
     const common = [...new Set(lines.filter((each) => shared.includes(each)).map(sidIn))];
     const own = lines.filter((each) => !shared.includes(each));
     return [
       `## ${name}`,
       '',
-      ...(rights === undefined ? [] : [`Rights that its definition names: ${rights}.`, '']),
       ...(common.length === 0 ? [] : [`- [Shared](#shared-statements): ${common.join(', ')}`]),
-      ...own,
+      ...own.map(referToEarlierReason),
     ].join('\n');
   };
   return [
@@ -81,9 +89,8 @@ export function rightsPage(): string {
     'For a review, begin with [the rights that change an application](security.md#rights-that-change-an-application).',
     '',
     'What the functions of the stack `Muster` may do, with the example `muster.yaml`. Each function has',
-    'its own role. Statements whose names begin with `See`, `Look` or `List` only read. Tests compare the roles with the calls of',
-    'simulated operations. To change a right, edit `infra/grants.ts` or the definition of the',
-    'step (`core/steps/<id>/definition.ts`), then run `npm run rights`, which writes this page.',
+    'its own role. Statements whose names begin with `See`, `Look` or `List` only read. Where `*` has no reason beside it, the actions have no',
+    'resource-level permissions. `npm run rights` writes this page from `infra/grants.ts`.',
     '',
     'Not listed are the optional `webhook`, and `flag-endpoint` and `await-check` of the stack `Stop`. Their rights are in',
     '`infra/grants.ts`.',
@@ -93,6 +100,8 @@ export function rightsPage(): string {
     'for network interfaces (`infra/grants/eks.ts`). [Security](security.md#eks) has its rights in a cluster.',
     '',
     '## Shared statements',
+    '',
+    `Every \`muster-step-*\` has ${ofEveryStep.map(sidIn).join(', ')}, which its section does not repeat.`,
     '',
     ...shared,
     '',

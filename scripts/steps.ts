@@ -57,10 +57,11 @@ function skipOf(step: StepDefinition): string {
       ? `It cannot be skipped: ${noSkipReason}.`
       : `Only a pause ${pauses} offers Skip. The rest cannot be skipped: ${noSkipReason}.`;
   }
-  const who = skipNeedsSecondPerson ? 'An approver other than the requester may skip it.' : 'Any approver may skip it.';
+  // The page's introduction has the usual rule.
+  const who = skipNeedsSecondPerson ? '' : 'Any approver may skip it.';
   return pauseTimeout_minutes === undefined
     ? who
-    : `${who} Without an answer for ${pauseTimeout_minutes} min, the operation goes on.`;
+    : `${who} Without an answer for ${pauseTimeout_minutes} min, the operation goes on.`.trim();
 }
 
 if (import.meta.main) {
