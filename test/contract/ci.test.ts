@@ -36,7 +36,17 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
       ...PARTS.map((part) => (part === 'quick' ? 'npm run test' : `npm run test -- --${part}`)),
     ]);
     const scenarios = commands.flatMap((command) => /e2e -- (.*)/.exec(command)?.[1]?.split(' ') ?? []);
-    expect(scenarios.sort()).toEqual(['closed', 'eks', 'forced', 'lost-rows', 'partial', 'planned', 'setup', 'writes']);
+    expect(scenarios.sort()).toEqual([
+      'closed',
+      'eks',
+      'forced',
+      'lost-rows',
+      'names',
+      'partial',
+      'planned',
+      'setup',
+      'writes',
+    ]);
   });
 
   test('the workflow plays the same as `all`, with the shards side by side', () => {

@@ -39,6 +39,7 @@ function createCertificate(folder: string, path: string): Promise<unknown> {
     '*.slack.com',
     '*.outside.test',
     '*.example.com',
+    '*.example.org',
     `sts.${STANDBY}.amazonaws.com`,
     getBalancerName(STANDBY),
   ];

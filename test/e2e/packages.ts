@@ -1,19 +1,22 @@
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseDocument } from 'yaml';
+import { type Document, parseDocument } from 'yaml';
 import type { Mode } from '../../core/base/mode.ts';
 import { MissingError } from '../../scripts/tools.ts';
 import { ROOT } from '../contract/sources.ts';
 import type { DatabaseKind, Strategy } from './shop.ts';
 import {
+  API,
   CDN_NAME,
   DATABASE_NAME,
+  getBalancerName,
   getDatabaseEndpoint,
   HEADERS_SECRET,
   isReplica,
   REGIONS,
   SHOP_NAME,
   STANDBY_CHECK_ID,
+  usesStop,
   ZONE_ID,
 } from './shop.ts';
 import { execute } from './support.ts';
@@ -52,11 +55,11 @@ export async function writePackage(parent: string, choice: PackageChoice): Promi
 function formatConfig({ strategy, database: kind, mode }: PackageChoice): string {
   const config = parseDocument(readFileSync(join(import.meta.dirname, 'muster.yaml'), 'utf8'));
   const traffic = ['applications', 'shop', 'traffic'];
-  config.setIn([...traffic, 'strategy'], strategy === 'stop' ? 'stop' : 'record');
-  if (strategy !== 'stop')
+  config.setIn([...traffic, 'strategy'], usesStop(strategy) ? 'stop' : 'record');
+  if (!usesStop(strategy))
     for (const key of ['flag', 'healthCheckId', 'interval_s', 'threshold']) config.deleteIn([...traffic, key]);
   if (mode !== undefined) config.setIn(['applications', 'shop', 'mode'], mode);
-  if (mode !== undefined && strategy === 'stop') config.setIn([...traffic, 'recordsInStack'], true);
+  if (mode !== undefined && usesStop(strategy)) config.setIn([...traffic, 'recordsInStack'], true);
   const database = ['applications', 'shop', 'database'];
   config.setIn([...database, 'kind'], isReplica(kind) ? 'rds-replica' : kind);
   if (isReplica(kind)) for (const key of ['globalCluster', 'syncedBelow_ms']) config.deleteIn([...database, key]);
@@ -71,10 +74,28 @@ function formatConfig({ strategy, database: kind, mode }: PackageChoice): string
     config.setIn([...traffic, 'standbyCheckId'], STANDBY_CHECK_ID);
     config.setIn([...database, 'writesThrough'], 'global');
   }
+  if (strategy === 'names') addApiEntrance(config);
   if (strategy !== 'cdn') return String(config);
   config.setIn(['applications', 'shop', 'verify', 'headers'], { secret: HEADERS_SECRET });
   config.setIn(['applications', 'shop', 'verify', 'needsWriter'], false);
   return String(config).replaceAll(`https://${SHOP_NAME}`, `https://${CDN_NAME}`);
+}
+
+/** Adds the further entrance, with a service and a fenced listener like those of the main one. */
+function addApiEntrance(config: Document): void {
+  const shop = ['applications', 'shop'];
+  const addCopy = (list: readonly string[], name: string, newName: string): void => {
+    const first = JSON.stringify(config.getIn([...shop, ...list, 0]));
+    config.addIn([...shop, ...list], JSON.parse(first.replaceAll(name, newName)));
+  };
+  addCopy(['services'], 'web', API.service);
+  addCopy(['fence', 'listeners'], 'shop', API.balancer);
+  const [home, standby] = REGIONS.map((region) => ({ target: getBalancerName(region, API), zoneId: 'Z2P70J7EXAMPLE' }));
+  const { record, zoneId: hostedZoneId } = API;
+  config.setIn(
+    [...shop, 'traffic', 'entrances'],
+    [{ record, hostedZoneId, home, standby, healthUrl: `https://${record}/healthz` }],
+  );
 }
 
 /** Returns a folder with the commit's files and its own versions of the dependencies. */

@@ -5,25 +5,30 @@ import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v
 import { RDS } from '@aws-sdk/client-rds';
 import { Route53 } from '@aws-sdk/client-route-53';
 import {
+  API,
   DATABASE_NAME,
   DATABASE_PASSWORD,
   type DatabaseKind,
+  type Entrance,
   getBalancerName,
   getClusterId,
   getDatabaseEndpoint,
   HOME,
   isReplica,
+  MAIN,
   REGIONS,
   type Region,
   SHOP_NAME,
   STANDBY,
   STANDBY_CHECK_ID,
   type Strategy,
+  usesStop,
   ZONE_ID,
 } from '../shop.ts';
 import { getDirectOptions } from './moto.ts';
 
 export interface Balancer {
+  readonly entrance: Entrance;
   readonly targetGroupArn: string;
   readonly listenerArn: string;
 }
@@ -41,11 +46,17 @@ export async function createAccount(
   return { [HOME]: await createSide(HOME, strategy === 'weighted' ? 1 : 2), [STANDBY]: await createSide(STANDBY, 1) };
 }
 
+/** Creates a second hosted zone, and the load balancers and services of the further entrance. */
+export async function createApiEntrance(): Promise<Readonly<Record<Region, Balancer>>> {
+  await new Route53(getDirectOptions(HOME)).createHostedZone({ Name: 'example.org', CallerReference: 'second-zone' });
+  return { [HOME]: await createService(HOME, 2, API), [STANDBY]: await createService(STANDBY, 1, API) };
+}
+
 async function createZone(strategy: Strategy): Promise<void> {
   const route53 = new Route53(getDirectOptions(HOME));
   await route53.createHostedZone({ Name: 'example.com', CallerReference: 'zone' });
   // Muster's stack Stop brings the records of its strategy.
-  if (strategy === 'stop') return;
+  if (usesStop(strategy)) return;
   if (strategy === 'weighted') return createWeightedSets(route53);
   const AliasTarget = { DNSName: getBalancerName(HOME), HostedZoneId: 'Z2P70J7EXAMPLE', EvaluateTargetHealth: true };
   await route53.changeResourceRecordSets({
@@ -90,26 +101,31 @@ async function createWeightedSets(route53: Route53): Promise<void> {
 }
 
 async function createSide(region: Region, tasks: number): Promise<Balancer> {
-  const balancer = await createBalancer(region);
+  await new ECS(getDirectOptions(region)).createCluster({ clusterName: 'shop' });
+  return createService(region, tasks, MAIN);
+}
+
+async function createService(region: Region, tasks: number, entrance: Entrance): Promise<Balancer> {
+  const { service } = entrance;
+  const balancer = await createBalancer(region, entrance);
   const ecs = new ECS(getDirectOptions(region));
-  await ecs.createCluster({ clusterName: 'shop' });
   await ecs.registerTaskDefinition({
-    family: 'web',
-    containerDefinitions: [{ name: 'web', image: 'node', memory: 512 }],
+    family: service,
+    containerDefinitions: [{ name: service, image: 'node', memory: 512 }],
   });
-  const loadBalancers = [{ targetGroupArn: balancer.targetGroupArn, containerName: 'web', containerPort: 8080 }];
+  const loadBalancers = [{ targetGroupArn: balancer.targetGroupArn, containerName: service, containerPort: 8080 }];
   await ecs.createService({
     cluster: 'shop',
-    serviceName: 'web',
-    taskDefinition: 'web',
+    serviceName: service,
+    taskDefinition: service,
     desiredCount: 0,
     loadBalancers,
   });
   // In moto only an update makes tasks run.
-  await ecs.updateService({ cluster: 'shop', service: 'web', desiredCount: tasks });
+  await ecs.updateService({ cluster: 'shop', service, desiredCount: tasks });
   await new ApplicationAutoScaling(getDirectOptions(region)).registerScalableTarget({
     ServiceNamespace: 'ecs',
-    ResourceId: 'service/shop/web',
+    ResourceId: `service/shop/${service}`,
     ScalableDimension: 'ecs:service:DesiredCount',
     MinCapacity: tasks,
     MaxCapacity: 2 * tasks,
@@ -151,15 +167,15 @@ async function createCluster(region: Region): Promise<void> {
   });
 }
 
-async function createBalancer(region: Region): Promise<Balancer> {
+async function createBalancer(region: Region, entrance: Entrance): Promise<Balancer> {
   const elb = new ElasticLoadBalancingV2(getDirectOptions(region));
   const { Subnets = [] } = await new EC2(getDirectOptions(region)).describeSubnets({});
   const { LoadBalancers } = await elb.createLoadBalancer({
-    Name: 'shop',
+    Name: entrance.balancer,
     Subnets: Subnets.slice(0, 2).map(({ SubnetId = '' }) => SubnetId),
   });
   const { TargetGroups } = await elb.createTargetGroup({
-    Name: 'web',
+    Name: entrance.service,
     Protocol: 'HTTP',
     Port: 8080,
     VpcId: Subnets[0]?.VpcId,
@@ -172,5 +188,5 @@ async function createBalancer(region: Region): Promise<Balancer> {
     Port: 443,
     DefaultActions: [{ Type: 'forward', TargetGroupArn: targetGroupArn }],
   });
-  return { targetGroupArn, listenerArn: Listeners?.[0]?.ListenerArn ?? '' };
+  return { entrance, targetGroupArn, listenerArn: Listeners?.[0]?.ListenerArn ?? '' };
 }

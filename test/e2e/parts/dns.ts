@@ -2,16 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { openSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import {
-  CDN_ADDRESS,
-  CDN_NAME,
-  getBalancerAddress,
-  getBalancerName,
-  HOME,
-  REGIONS,
-  RESOLVER,
-  STANDBY,
-} from '../shop.ts';
+import { BALANCERS, CDN_ADDRESS, CDN_NAME, getBalancerName, HOME, RESOLVER, STANDBY } from '../shop.ts';
 import { waitFor } from '../support.ts';
 
 const NAME_SERVER = '127.0.0.54';
@@ -19,17 +10,16 @@ const TTL_S = 20;
 /** The names that no setting of Muster changes, and the function URLs. */
 const AT_FRONT = `/slack.com/sts.${STANDBY}.amazonaws.com/outside.test/`;
 
-/** Replaces the names of the hosted zone, each with its address. */
+/** Replaces the names of the hosted zones, each with its address. */
 export type PublishZone = (addresses: ReadonlyMap<string, string>) => void;
 
 /** Starts two dnsmasq: a name server, and a resolver with a real cache. */
 export async function startDns(): Promise<PublishZone> {
   const zone = resolve('scratch/zone');
   const writeZone: PublishZone = (addresses) => {
-    const balancers = REGIONS.map((region) => [getBalancerName(region), getBalancerAddress(region)]);
     writeFileSync(
       `${zone}.new`,
-      [...balancers, [CDN_NAME, CDN_ADDRESS], ...addresses].map(([name, address]) => `${address} ${name}\n`).join(''),
+      [...BALANCERS, [CDN_NAME, CDN_ADDRESS], ...addresses].map(([name, address]) => `${address} ${name}\n`).join(''),
     );
     renameSync(`${zone}.new`, zone);
   };
@@ -37,7 +27,7 @@ export async function startDns(): Promise<PublishZone> {
   const nameServer = startDnsmasq(NAME_SERVER, [
     `--addn-hosts=${zone}`,
     `--local-ttl=${TTL_S}`,
-    '--local=/example.com/amazonaws.com/',
+    '--local=/example.com/example.org/amazonaws.com/',
   ]);
   startDnsmasq(RESOLVER, [`--server=${NAME_SERVER}`, `--address=${AT_FRONT}127.0.0.1`, `--local=${AT_FRONT}`]);
   await waitFor('dnsmasq (see dns.log)', () => resolveName(getBalancerName(HOME)));

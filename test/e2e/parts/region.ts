@@ -12,6 +12,7 @@ import type { Faults } from '../faults.ts';
 import {
   DATABASE_NAME,
   DATABASE_PASSWORD,
+  type Entrance,
   getAddress,
   getBalancerAddress,
   HOME,
@@ -47,6 +48,7 @@ export async function startRegion(
 ): Promise<RegionState> {
   const ecs = new ECS(getDirectOptions(region));
   const elb = new ElasticLoadBalancingV2(getDirectOptions(region));
+  const { entrance } = balancer;
   let password = DATABASE_PASSWORD;
   const deploy = (newPassword: string): Promise<void> => {
     password = newPassword;
@@ -62,13 +64,13 @@ export async function startRegion(
     state.fixedResponse = actions.find(({ Type }) => Type === 'fixed-response')?.FixedResponseConfig;
   });
   const followCount = serialize(async () => {
-    const { services } = await ecs.describeServices({ cluster: 'shop', services: ['web'] });
+    const { services } = await ecs.describeServices({ cluster: 'shop', services: [entrance.service] });
     const desired = services?.[0]?.desiredCount ?? 0;
     const surplus = state.tasks.splice(state.tasks.every((task) => task.password === password) ? desired : 0);
     for (const { child } of surplus) child.kill();
     for (const { address } of surplus) await elb.deregisterTargets(nameTarget(address));
     while (state.tasks.length < desired) {
-      const task = await startTask(region, getAddress(region, 10 + started++), databaseHost, password);
+      const task = await startTask(region, getAddress(region, entrance.host + 9 + started++), databaseHost, password);
       state.tasks.push(task);
       await elb.registerTargets(nameTarget(task.address));
     }
@@ -78,7 +80,7 @@ export async function startRegion(
     if (call.service === 'ecs') void followCount();
     if (call.service === 'elasticloadbalancing') void followRules();
   });
-  await Promise.all([followCount(), startBalancer(region, port, state, faults)]);
+  await Promise.all([followCount(), startBalancer(region, entrance, port, state, faults)]);
   return state;
 }
 
@@ -101,7 +103,13 @@ async function startTask(region: Region, address: string, databaseHost: string, 
   return { address, child, password };
 }
 
-function startBalancer(region: Region, port: number, state: RegionState, faults: Faults): Promise<unknown> {
+function startBalancer(
+  region: Region,
+  entrance: Entrance,
+  port: number,
+  state: RegionState,
+  faults: Faults,
+): Promise<unknown> {
   let turn = 0;
   const server = createServer({ ...readCertificate(), keepAliveTimeout: 60_000 }, (request, response) => {
     if (faults.lost === region || (region === HOME && Math.random() < faults.hangingShareAtHome)) return;
@@ -118,5 +126,5 @@ function startBalancer(region: Region, port: number, state: RegionState, faults:
       .on('error', () => (response.headersSent ? response.destroy() : response.writeHead(502).end()))
       .end();
   });
-  return once(server.listen(port, getBalancerAddress(region)), 'listening');
+  return once(server.listen(port, getBalancerAddress(region, entrance)), 'listening');
 }

@@ -1,34 +1,29 @@
 import { type ResourceRecordSet, Route53 } from '@aws-sdk/client-route-53';
 import type { Front } from '../aws/front.ts';
 import { getDirectOptions } from '../aws/moto.ts';
-import {
-  getBalancerAddress,
-  getBalancerName,
-  getDatabaseAddress,
-  getDatabaseEndpoint,
-  HOME,
-  REGIONS,
-  ZONE_ID,
-} from '../shop.ts';
+import { BALANCERS, type Entrance, getDatabaseAddress, getDatabaseEndpoint, HOME, MAIN, REGIONS } from '../shop.ts';
 import { narrate, repeat, serialize } from '../support.ts';
 import type { PublishZone } from './dns.ts';
 import { type HealthCheck, startHealthCheck } from './health-check.ts';
 
 const route53 = new Route53(getDirectOptions(HOME));
 
-async function listRecordSets(...types: readonly string[]): Promise<readonly ResourceRecordSet[]> {
-  const { ResourceRecordSets = [] } = await route53.listResourceRecordSets({ HostedZoneId: ZONE_ID });
+async function listRecordSets(
+  { zoneId }: Entrance,
+  ...types: readonly string[]
+): Promise<readonly ResourceRecordSet[]> {
+  const { ResourceRecordSets = [] } = await route53.listResourceRecordSets({ HostedZoneId: zoneId });
   return ResourceRecordSets.filter(({ Type = '' }) => types.includes(Type));
 }
 
-export const listAliases = (): Promise<readonly ResourceRecordSet[]> => listRecordSets('A');
+export const listAliases = (entrance = MAIN): Promise<readonly ResourceRecordSet[]> => listRecordSets(entrance, 'A');
 
 /** Route 53's data plane: the name server answers by moto's aliases, and follows their health checks. Healthy weighted sets take turns. */
-export function startRoute53(publish: PublishZone, front: Front): void {
+export function startRoute53(publish: PublishZone, front: Front, entrances: readonly Entrance[]): void {
   const checks = new Map<string, HealthCheck>();
   let [published, turn] = ['', 0];
   const update = serialize(async () => {
-    const sets = await listRecordSets('A', 'CNAME');
+    const sets = (await Promise.all(entrances.map((one) => listRecordSets(one, 'A', 'CNAME')))).flat();
     // No flag answers while home is active. A weighted set's check asks a load balancer that serves.
     for (const { HealthCheckId: id, Weight } of sets)
       if (id !== undefined && !checks.has(id))
@@ -63,6 +58,6 @@ function resolveRecordSet({
 }: ResourceRecordSet): readonly (readonly [string, string])[] {
   const database = REGIONS.find((one) => ResourceRecords?.[0]?.Value === getDatabaseEndpoint(one));
   if (database !== undefined) return [[Name.replace(/\.$/, ''), getDatabaseAddress(database)]];
-  const region = REGIONS.find((one) => AliasTarget?.DNSName?.includes(getBalancerName(one)));
-  return region === undefined ? [] : [[Name.replace(/\.$/, ''), getBalancerAddress(region)]];
+  const [, address] = BALANCERS.find(([name]) => AliasTarget?.DNSName?.includes(name)) ?? [];
+  return address === undefined ? [] : [[Name.replace(/\.$/, ''), address]];
 }

@@ -9,17 +9,19 @@ export interface Order {
   readonly ended_ms: number;
   /** The region that confirmed the order. Undefined if the order failed. */
   readonly region: string | undefined;
+  /** The address that the resolver gave the user. */
+  readonly host?: string | undefined;
 }
 
 /** Users order four times a second. Returns the orders that have ended, a list that grows. */
-export function startUsers(name: string): readonly Order[] {
+export function startUsers(name: string, firstId = 1): readonly Order[] {
   const orders: Order[] = [];
-  let count = 0;
+  let nextId = firstId;
   setInterval(async () => {
-    const [id, sent_ms] = [++count, Date.now()];
+    const [id, sent_ms] = [nextId++, Date.now()];
     const host = await resolveName(name);
     const region = host === undefined ? undefined : await placeOrder(host, id);
-    const order = { id, sent_ms, ended_ms: Date.now(), region };
+    const order = { id, sent_ms, ended_ms: Date.now(), region, host };
     orders.push(order);
     appendLog('orders', order);
   }, 250);
