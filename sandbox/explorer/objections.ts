@@ -57,7 +57,9 @@ export function reconsiderSkip(
   if (pause?.waitsFor !== undefined) return 'retry';
   const hasOutageEnded = facts.users !== undefined && isOutage(facts.users) && readTruth(stage.world, app).isWell;
   if (pause?.cause === 'gate' && noReturn === undefined && isMoveFromHome(plan) && hasOutageEnded) return 'abort';
-  const isBroken = stage.isHindered('capacity', 'database', 'routing') || app.application.faultShare(plan.to) > 0;
+  const isBroken =
+    stage.isHindered('capacity', 'database', 'routing') ||
+    app.entrances.some(({ application }) => application.faultShare(plan.to) > 0);
   if (!isBroken) return 'skip';
   if (STEPS_THAT_ADMIT_USERS.some((one) => one === step)) return 'retry';
   const isObjection = step === 'preflight' || pause?.cause === 'gate' || (step === 'scale-out' && !plan.forced);

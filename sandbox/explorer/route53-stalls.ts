@@ -16,7 +16,8 @@ export const RECORDS_REFUSED: Trouble = {
 /** People replace the record sets that Muster cannot move with an alias of home. That needs Route 53's API. */
 export async function replaceRecordsByHand(stage: Stage, app: RunningApplication): Promise<void> {
   if (!stage.serves(ROUTE_53_REGION) || stage.isHindered('routing')) return;
-  const traffic = requireZone(app.config.traffic);
+  const [main, ...further] = app.entrances;
+  const traffic = requireZone(main.config.traffic);
   const { target, zoneId } = traffic.home;
   // The sets have the form that `recordsOf` returns, because rules compare them as texts.
   const AliasTarget = { DNSName: `${target.toLowerCase()}.`, EvaluateTargetHealth: false, HostedZoneId: zoneId };
@@ -24,7 +25,7 @@ export async function replaceRecordsByHand(stage: Stage, app: RunningApplication
     listAddressTypes(traffic).map((Type) => ({ AliasTarget, Name: `${name.toLowerCase()}.`, Type })),
   );
   const Changes = [
-    ...recordsOf(stage.world, app, stage.now_ms()).map((set) => ({ Action: 'DELETE', ResourceRecordSet: set })),
+    ...recordsOf(stage.world, main, stage.now_ms()).map((set) => ({ Action: 'DELETE', ResourceRecordSet: set })),
     ...aliases.map((set) => ({ Action: 'CREATE', ResourceRecordSet: set })),
   ];
   const { service } = stage.world.accounts.of(app.config).route53;
@@ -32,7 +33,10 @@ export async function replaceRecordsByHand(stage: Stage, app: RunningApplication
   await stage.callByHand(ROUTE_53_REGION, service, 'ChangeResourceRecordSets', input).then(
     () => {
       stage.note('people replace the record sets with an alias');
-      if (app === stage.app) stage.firstRecords = aliases;
+      const kept = further.flatMap((one) =>
+        one.isInFile ? recordsOf(stage.world, one, stage.history[0]?.at_ms ?? 0) : [],
+      );
+      if (app === stage.app) stage.firstRecords = [...aliases, ...kept];
     },
     (error: Error) => stage.note(`the record sets are not replaced: ${error.message}`),
   );

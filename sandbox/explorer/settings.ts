@@ -27,6 +27,7 @@ import type { World } from '../world/world.ts';
 import { CLOSED_SETTINGS } from './closed-settings.ts';
 import { DEPLOYMENT_SETTINGS } from './deployment-settings.ts';
 import { DRILL_SETTINGS, withoutScaleOut } from './drill-settings.ts';
+import { ENTRANCE_SETTINGS } from './entrance-settings.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { MODE_SETTINGS } from './mode-settings.ts';
 import { createNeighbour } from './neighbour.ts';
@@ -48,6 +49,8 @@ interface Setting<V extends SettingValue = SettingValue> {
   readonly isOfAws?: true;
   /** CI's chosen stories leave it out (pairs.ts), so only drawn runs have it. */
   readonly isUnpaired?: true;
+  /** It joins a finished run, and never one of CI's, so the rest of each run stays as it was drawn. */
+  readonly isDrawnLast?: true;
   /** Changes the example's `muster.yaml`. */
   configure?(config: Config, value: V): Config;
   /** Changes what AWS has at the start. */
@@ -366,6 +369,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     fits: (_, setup) => setup['trafficDriver'] === 'accelerator' && allowsBothRegions(setup),
     configure: withBothRegions,
   }),
+  ...ENTRANCE_SETTINGS,
   ...MODE_SETTINGS,
   gateway: define({
     values: oneIn(6),

@@ -82,6 +82,8 @@ export function measure(
 }
 
 interface LossLinks {
+  /** Defaults to `application` alone. */
+  readonly entrances?: readonly Pick<LossLinks, 'application'>[];
   readonly application: Pick<Application, 'regions' | 'servedBy'>;
   readonly services: { readonly rds: Pick<Rds, 'writerChanges' | 'heldBy'> };
 }
@@ -93,13 +95,16 @@ interface LossLinks {
  * It counts every write, at any time and by either region's tasks, also after a move that left two writers. If both
  * regions' tasks write to one database at once, that time counts once.
  */
-export function lost_ms({ application, services }: LossLinks, globalCluster: string): number {
+export function lost_ms(
+  { application, entrances = [{ application }], services }: LossLinks,
+  globalCluster: string,
+): number {
   const survivor = services.rds.writerChanges(globalCluster).at(-1)?.toArn;
   if (survivor === undefined) return 0;
   const held = services.rds.heldBy(survivor);
   return application.regions.reduce((sum_ms, { region }) => {
     const kept: Span[] = held.filter(({ clusterArn }) => clusterArn.split(':')[3] === region);
-    return sum_ms + total_ms(without(union(application.servedBy(region)), kept));
+    return sum_ms + total_ms(without(union(entrances.flatMap((one) => one.application.servedBy(region))), kept));
   }, 0);
 }
 

@@ -38,7 +38,7 @@ export const LOSSES: readonly Loss[] = [
   {
     name: 'front-door-503',
     says: 'the application answers 503 to everybody',
-    begin: (_, { application, config }) => application.fail(config.home, { status: 503 }),
+    begin: (_, { fail, config }) => fail(config.home, { status: 503 }),
   },
   {
     name: 'database-stopped',
@@ -59,7 +59,7 @@ export const LOSSES: readonly Loss[] = [
   {
     name: 'half-fails',
     says: 'a slow burn: half of the requests get 500',
-    begin: (_, { application, config }) => application.fail(config.home, { status: 500, share: 0.5 }),
+    begin: (_, { fail, config }) => fail(config.home, { status: 500, share: 0.5 }),
   },
   {
     name: 'database-behind',
@@ -181,8 +181,8 @@ export const BROKEN_PATH: Blip = {
  * Blocks all of Muster's traffic to home. Users and Route 53's checkers still get through. Returns a function that ends
  * the fault.
  */
-export function breakPath(world: World, { application, config: { home } }: RunningApplication): () => void {
-  const addresses = application.addressesOf(home);
+export function breakPath(world: World, { entrances, config: { home } }: RunningApplication): () => void {
+  const addresses = entrances.flatMap(({ application }) => application.addressesOf(home));
   for (const address of addresses) world.network.faults.setPathBroken(address, true);
   const end = failCalls(world, { region: home, how: 'hang' }, 'path');
   return () => {
@@ -193,6 +193,7 @@ export function breakPath(world: World, { application, config: { home } }: Runni
 
 const USUAL_LAG_MS = 200;
 
-function setAddresses(world: World, { application, config }: RunningApplication, fault: 'hang' | undefined): void {
-  for (const address of application.addressesOf(config.home)) world.network.faults.setHost(address, fault);
+function setAddresses(world: World, { entrances, config }: RunningApplication, fault: 'hang' | undefined): void {
+  for (const { application } of entrances)
+    for (const address of application.addressesOf(config.home)) world.network.faults.setHost(address, fault);
 }

@@ -22,7 +22,8 @@ export const isBehindSame = (one: ApplicationConfig, other: ApplicationConfig, s
 /** Returns the entrances of all applications. The main ones come first, so further ones never change their addresses. */
 export function listSeededEntrances({ applications }: Config, changes: SeedChanges): readonly SeededEntrance[] {
   const all = Object.entries(applications).flatMap(([applicationName, app]) => {
-    const entrances = changes.entrances?.[applicationName];
+    const change = changes.entrances?.[applicationName];
+    const entrances = typeof change === 'function' ? change(app) : change;
     const inAccount = entrances && hasZone(app.traffic) ? { ...app, traffic: { ...app.traffic, entrances } } : app;
     return divideApplication(inAccount).map((config, index) => ({
       applicationName,

@@ -1,4 +1,5 @@
 import { type MessageClaims, readMessageClaims } from '../../../core/engine/claims.ts';
+import { NOTHING_NEEDED_TEXT } from '../../../core/slack/messages/left-to-do.ts';
 import { type Json, wordsOf } from '../../../simulator/slack/json.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { shownBy } from '../../rehearsal/seen.ts';
@@ -19,10 +20,12 @@ export interface Posted {
   readonly claims: MessageClaims;
   /** The message names a failed test write. Such a doubt makes no claim about users. */
   readonly doubtsWrites?: boolean;
+  readonly saysNothingIsNeeded?: boolean;
 }
 
 export function readPost(world: World, message: Message, application: string): Posted {
   const shown = shownBy(message);
+  const text = JSON.stringify(message.blocks);
   return {
     at_ms: world.clock.now_ms(),
     id: `${message.channel}/${message.ts}`,
@@ -30,7 +33,8 @@ export function readPost(world: World, message: Message, application: string): P
     isInChannel: message.thread_ts === undefined || message.broadcast,
     operation: shown?.operation,
     hasEnded: shown?.phase === 'ended',
-    doubtsWrites: /test writes? gets? /.test(JSON.stringify(message.blocks)),
+    doubtsWrites: /test writes? gets? /.test(text),
+    saysNothingIsNeeded: text.includes(NOTHING_NEEDED_TEXT),
     claims:
       readRowClaims(message.blocks, application) ??
       readListReplyClaims(world, message, application) ??

@@ -8,6 +8,7 @@ import { readTruth, type Truth } from '../truth.ts';
 import { ADVICE } from './advice.ts';
 import { ATTENTION } from './attention.ts';
 import { type Posted, readPost } from './claims.ts';
+import { ENTRANCES } from './entrances.ts';
 import { EXITS } from './exits.ts';
 import { FORESIGHT } from './foresight.ts';
 import { HARM } from './harm.ts';
@@ -39,11 +40,13 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...WAVES,
   ...ROTATION,
   ...MODE,
+  ...ENTRANCES,
 };
 
-const formatTruth = ({ users, writer, workers }: Truth): string =>
+const formatTruth = ({ users, entrances = [], writer, workers }: Truth): string =>
   [
     `users meet ${users}`,
+    ...entrances.map((one) => `those of ${one.record} meet ${one.users}`),
     ...(writer === undefined ? [] : [`the writer is in ${writer}`]),
     ...workers.map(
       ({ name, regions }) => `${name} runs ${regions.length === 0 ? 'nowhere' : `in ${regions.join(' and ')}`}`,

@@ -11,14 +11,15 @@ import type { Scene } from './rule.ts';
 export const LAST_LOOK_MS = 30_000;
 const HOUR_MS = 3_600_000;
 
-/** Notes since when each armed application's home has taken writes without a break. Call `sample` often. */
+/** Notes since when each armed application's home has taken writes without a break, through any entrance. Call `sample` often. */
 export function watchArmedHomes(world: World) {
   const armed = world.applications.filter(({ config }) => config.armed !== undefined);
   const failedAt_ms = new Map<string, number>();
   return {
     sample: (): void => {
-      for (const { name, config, application } of armed)
-        if (!application.write(config.home).served) failedAt_ms.set(name, world.clock.now_ms());
+      for (const { name, config, entrances } of armed)
+        if (!entrances.some(({ application, isInFile }) => isInFile && application.write(config.home).served))
+          failedAt_ms.set(name, world.clock.now_ms());
     },
     servedFor_ms: (name: string): number => world.clock.now_ms() - (failedAt_ms.get(name) ?? 0),
   };
@@ -109,10 +110,9 @@ function wasReady(name: string, at_ms: number, { world, book }: Scene): boolean 
   const run = book.events(world.streams.ready('_runs'), 'readiness-looked').findLast(isBefore);
   const state = book.events(world.streams.ready(name), 'readiness-changed').findLast(isBefore)?.event.data.state;
   const isRecent = run !== undefined && at_ms - Date.parse(run.event.at) < 2 * HOUR_MS;
-  // The check `armed` says nothing of the standby.
-  return (
-    isRecent && state?.findings.every(({ verdict, checks }) => verdict !== 'fail' || checks.join() === 'armed') === true
-  );
+  // The check `armed` says nothing of the standby. No further or omitted entrance may hold the main one.
+  const failures = state?.findings.filter(({ verdict, entrance }) => verdict === 'fail' && entrance === undefined);
+  return isRecent && failures?.every(({ checks }) => ['armed', 'entrances'].includes(checks.join())) === true;
 }
 
 const countRequests = (name: string, at_ms: number, { world, book }: Scene): number =>

@@ -67,10 +67,9 @@ function writesBesideReplica({ world, book }: Scene, promoted: Map<RunningApplic
   return [...promoted].flatMap(([running, by]) => {
     const { home, standby } = running.config;
     const left = by.region === home ? standby : home;
-    const isWriting = [home, standby].some((region) => {
-      const write = running.application.write(region);
-      return write.served && (region === left || write.writer === left);
-    });
+    const isWriting = running.entrances
+      .flatMap(({ application }) => [home, standby].map((region) => application.write(region)))
+      .some((write) => write.served && (write.region === left || write.writer === left));
     if (isWriting || !getDatabaseKind(running).isWriterMoving(running, world)) promoted.delete(running);
     const holder = isWriting ? world.operation(book.holderOf(running.name) ?? '') : undefined;
     const isForcedThere = holder?.plan.forced === true && holder.plan.to === left && holder.steps.has('preflight');

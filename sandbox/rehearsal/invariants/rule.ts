@@ -20,6 +20,7 @@ export type RuleName =
   | 'words-for-people'
   | 'standby-is-real'
   | 'done-is-reached'
+  | 'names-keep-their-targets'
   | 'outage-is-true'
   | 'secret-stays-secret'
   | 'ledger-whole';

@@ -2,6 +2,7 @@ import { abortStaysPossible } from './abort-stays-possible.ts';
 import { deletionGuarded } from './deletion-guarded.ts';
 import { doneIsReached } from './done-is-reached.ts';
 import { ledgerWhole } from './ledger-whole.ts';
+import { namesKeepTheirTargets } from './names-keep-their-targets.ts';
 import { oneHolder } from './one-holder.ts';
 import { oneLineOnce } from './one-line-once.ts';
 import { onePlaceOfWork } from './one-place-of-work.ts';
@@ -35,6 +36,7 @@ export const RULES: readonly Rule[] = [
   shortDecisions,
   standbyIsReal,
   doneIsReached,
+  namesKeepTheirTargets,
   wordsForPeople,
   outageIsTrue,
   secretStaysSecret,

@@ -75,7 +75,7 @@ export function upsertByHand(
 
 const RECORD: TrafficKind<TrafficOf<'record'>> = {
   needsRoute53: true,
-  faults: ['hand:records-reset', 'hand:records-tuned', 'hand:balancer-rebuilt'],
+  faults: ['hand:records-reset', 'hand:records-tuned', 'hand:balancer-rebuilt', 'entrance:wrong-zone-id'],
   findUserMove: (traffic, call) => {
     const targets = listChangedUserSets(traffic, call)
       .flatMap(({ AliasTarget, ResourceRecords = [] }) => [
@@ -94,7 +94,7 @@ const RECORD: TrafficKind<TrafficOf<'record'>> = {
 
 const STOP: TrafficKind<TrafficOf<'stop'>> = {
   needsRoute53: false,
-  faults: ['health-check-deleted', 'flag-bucket-deleted', 'flag-route-missing', 'flag-throttled'],
+  faults: ['health-check-deleted', 'flag-bucket-deleted', 'flag-route-missing', 'flag-throttled', 'entrance:no-pair'],
   findUserMove: ({ flag, healthCheckId }, { service, action, input }) => {
     const isFlag = service === 's3' && input['Bucket'] === flag.bucket && input['Key'] === flag.key;
     if (isFlag && action === 'PutObject') return 'to-standby';
@@ -116,7 +116,7 @@ const STOP: TrafficKind<TrafficOf<'stop'>> = {
 
 const ARC: TrafficKind<TrafficOf<'arc'>> = {
   needsRoute53: false,
-  faults: ['health-check-deleted', 'controls-conflict', 'safety-rule'],
+  faults: ['health-check-deleted', 'controls-conflict', 'safety-rule', 'entrance:no-pair'],
   findUserMove: ({ controls }, { action, input }) => {
     if (!action.startsWith('UpdateRoutingControlState')) return undefined;
     const entries = (input['UpdateRoutingControlStateEntries'] ?? []) as readonly Readonly<Record<string, string>>[];

@@ -18,6 +18,7 @@ const example = { config: await loadConfigOrExample(), application: 'shop', isOw
 const draw = (seed: number, count: number, target = example) => drawRuns(target, `${seed}`, count);
 const runs = draw(1, 2_000);
 const ciRuns = runs.slice(0, CI_SEEDS.length);
+const entranceRuns = runs.filter(({ setup }) => 'entrances' in setup);
 
 test('the explorer generates the same runs for a seed, and different runs for another seed', () => {
   expect(draw(1, 20)).toEqual(runs.slice(0, 20));
@@ -79,6 +80,11 @@ test('about half of the generated runs are partial outages', () => {
   expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
 });
 
+test('about a fifth of the runs have further entrances, and none of CI’s', () => {
+  expect(entranceRuns.length / runs.length).toBeCloseTo(0.2, 1);
+  expect(ciRuns.filter((run) => entranceRuns.includes(run))).toEqual([]);
+});
+
 test('the run generator covers every value of every setting and every random fault', () => {
   const missing = Object.entries(SETTINGS).flatMap(([key, { values }]) =>
     values.flatMap((value) =>
@@ -102,7 +108,7 @@ test('drawRuns returns only runs that have all the requested features', () => {
 });
 
 test('the explorer generates valid configurations', () => {
-  for (const { seed, setup } of ciRuns.filter((_, nth) => nth % 5 === 0)) {
+  for (const { seed, setup } of [...ciRuns, ...entranceRuns].filter((_, nth) => nth % 5 === 0)) {
     const text = stringify(unbindSwitchFunctions(withoutApplicationNames(configOf(example, setup))), {
       aliasDuplicateObjects: false,
     });

@@ -1,0 +1,36 @@
+import type { Config } from '../../core/base/config/schema.ts';
+import { changeShop } from '../rehearsal/scenarios/aws.ts';
+import { buildEntrances, withApiService, withEntrances } from '../rehearsal/scenarios/entrances.ts';
+import type { SeedChanges } from '../world/seed-changes.ts';
+import { repeat } from './lots.ts';
+
+type Settings = Readonly<Record<string, unknown>>;
+
+const COUNTS: Readonly<Record<string, number>> = { one: 1, two: 2, five: 5 };
+
+/** The account has api.example.org as a plain name of home's load balancer, which no strategy moves. */
+const OMITTED_NAME: SeedChanges = {
+  entrances: { shop: (shop) => buildEntrances(shop, 1) },
+  records: { 'api.example.org': 'cname' },
+};
+
+/** Muster finds an omitted name by its service's target group, in a run of readiness before the first act. */
+const canFindOmitted = ({ driver, ec2, load, noServices }: Settings): boolean =>
+  (driver ?? ec2 ?? noServices) === undefined && load !== 'unsampled';
+
+/** Settings for further entrances. They are applied after the traffic strategy's settings. */
+export const ENTRANCE_SETTINGS = {
+  entrances: {
+    values: [...repeat(24, () => 'none'), 'one', 'one', 'one', 'two', 'two', 'two', 'five', 'omitted'],
+    isUnpaired: true,
+    isDrawnLast: true,
+    // The further entrances have no CDN before them, which closed load balancers need.
+    fits: (value: unknown, setup: Settings): boolean =>
+      ['trafficDriver', 'servesBoth', 'closed'].every((key) => !(key in setup)) &&
+      setup['traffic'] !== 'multivalue' &&
+      (value !== 'omitted' || canFindOmitted(setup)),
+    configure: (config: Config, value: unknown): Config =>
+      value === 'omitted' ? changeShop(config, withApiService) : withEntrances(COUNTS[`${value}`] ?? 0)(config),
+    seed: (value: unknown): SeedChanges => (value === 'omitted' ? OMITTED_NAME : {}),
+  },
+} as const;
