@@ -1,8 +1,8 @@
-import type { ResourceRecordSet } from '@aws-sdk/client-route-53';
+import type { ListResourceRecordSetsResponse, ResourceRecordSet } from '@aws-sdk/client-route-53';
+import { listRecordNames, normalizeHostName } from '../../core/aws/alias.ts';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import type { FaultOf } from '../../simulator/aws/latency.ts';
-import { recordsOf } from '../rehearsal/led.ts';
 import type { RunningEntrance } from './applications.ts';
 import { denyCall } from './denied-reads.ts';
 import { createDirectReader } from './kinds/site.ts';
@@ -14,20 +14,23 @@ type BreakEntrance = (world: World, entrance: RunningEntrance) => () => void;
 /** Deletes record sets. As in AWS, the name servers learn of it only while us-east-1 works, and within a minute. */
 const deleteSets =
   (isDeleted: (set: ResourceRecordSet) => boolean): BreakEntrance =>
-  (world, entrance) => {
-    const { config } = entrance;
-    const { route53, services } = world.accounts.of(config);
-    const sets = (recordsOf(world, entrance, world.clock.now_ms()) as ResourceRecordSet[]).filter(isDeleted);
+  (world, { config }) => {
+    const { route53, services } = world.accounts.ofZone(config);
+    const { hostedZoneId: HostedZoneId } = requireZone(config.traffic);
+    const call = <T>(action: string, input: object): T =>
+      createDirectReader(world, { config, services })(ROUTE_53_REGION, route53.service, action, {
+        HostedZoneId,
+        ...input,
+      });
+    const names = listRecordNames(config.traffic).map(normalizeHostName);
+    const { ResourceRecordSets = [] } = call<ListResourceRecordSetsResponse>('ListResourceRecordSets', {});
+    const sets = ResourceRecordSets.filter(
+      ({ Name = '', Type = '' }) => names.includes(normalizeHostName(Name)) && ['A', 'AAAA', 'CNAME'].includes(Type),
+    ).filter(isDeleted);
     const change = (Action: 'DELETE' | 'UPSERT'): void =>
-      void createDirectReader(world, { config, services })(
-        ROUTE_53_REGION,
-        route53.service,
-        'ChangeResourceRecordSets',
-        {
-          HostedZoneId: requireZone(config.traffic).hostedZoneId,
-          ChangeBatch: { Changes: sets.map((ResourceRecordSet) => ({ Action, ResourceRecordSet })) },
-        },
-      );
+      call('ChangeResourceRecordSets', {
+        ChangeBatch: { Changes: sets.map((ResourceRecordSet) => ({ Action, ResourceRecordSet })) },
+      });
     change('DELETE');
     return () => change('UPSERT');
   };
