@@ -39,8 +39,8 @@ export async function checkEachEntrance(
     mainOutcomes.filter(({ verdict }) => verdict !== 'pass').map((one) => JSON.stringify(one)),
   );
   const read = toIsolatedReader(context.read);
-  // A drill's record is in the main entrance's zone. The `listener` may belong to any entrance's load balancer.
-  const pending = furtherApps.map(async ({ drill: _drill, ...settings }, index) => {
+  // Drills and armed promotes use only the main entrance's DNS. The `listener` may belong to any entrance's load balancer.
+  const pending = furtherApps.map(async ({ drill: _drill, armed: _armed, ...settings }, index) => {
     const app = { ...settings, ...(listener && { listener }) };
     const outcomes = await runCheckSafely(() =>
       evaluate({ ...context, app, wholeTraffic, read, endpointAnswers: undefined }),
@@ -59,7 +59,7 @@ const OWN_KEY_PATTERN =
 function markEntrance(outcome: CheckOutcome, entrance: string, index: number): CheckOutcome {
   if (outcome.verdict === 'pass') return { ...outcome, entrance };
   const toOwnKeys = (text: string): string => text.replaceAll(OWN_KEY_PATTERN, `traffic.entrances.${index}`);
-  const { id, what, fix, key } = outcome;
+  const { id, what, fix } = outcome;
   return addPlace(
     { partKind: 'traffic' },
     {
@@ -68,7 +68,6 @@ function markEntrance(outcome: CheckOutcome, entrance: string, index: number): C
       id: `${id} for ${entrance}`,
       what: toOwnKeys(what.includes(entrance) ? what : `${entrance}: ${what}`),
       fix: toOwnKeys(fix),
-      ...(key !== undefined && { key: toOwnKeys(key) }),
     },
   );
 }

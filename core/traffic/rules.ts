@@ -152,6 +152,8 @@ export interface TrafficRunbook {
   readonly script: string;
   /** Used instead of `script` if `deployment.entrance` is `api-gateway`. */
   readonly gatewayScript?: string;
+  /** True if `script` moves only the entrance of `variables` and `bashLoops`, and so must run again for each further one. */
+  readonly isPerEntrance?: true;
   readonly variables: Readonly<Record<string, string>>;
   /** Each key becomes a bash function that runs a given command once per list entry, with that entry's variables set. */
   readonly bashLoops: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;

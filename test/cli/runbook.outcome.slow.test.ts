@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
+import { buildEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
 import { type Answers, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
 
 const place = { name: 'nightly', bus: 'default' };
@@ -116,4 +118,70 @@ test('promote-dr.sh reports a successful test write only if it made one', () => 
   const { code, said } = promote({}, { ...shop, verify });
   expect([code, said]).toEqual([0, expect.stringContaining('no write was tried')]);
   expect(said).not.toContain('a write was taken');
+});
+
+describe('further entrances', () => {
+  const traffic = { ...requireZone(shop.traffic), entrances: buildEntrances(shop, 2) };
+  const app: ApplicationConfig = { ...shop, traffic };
+  const apiTarget = 'api-1.us-west-2.elb.amazonaws.com';
+  const force = (answers: Answers, of = app): ReturnType<typeof play> => promote(answers, of, 'failover');
+
+  test.each<[string, Answers, number, string]>([
+    [
+      'leads to its own target',
+      { [`dig.${apiTarget}`]: '203.0.113.11', 'dig.api.example.org': '203.0.113.11' },
+      0,
+      '== DONE',
+    ],
+    [
+      'leads to the main target',
+      { [`dig.${apiTarget}`]: '203.0.113.11' },
+      1,
+      `api.example.org must lead to ${apiTarget}`,
+    ],
+    [
+      'is unhealthy',
+      { 'curl.sh': 'case "$*" in *//api.*) echo 503 ;; *) echo 200 ;; esac' },
+      1,
+      '== Some users are not served: api.example.org\n',
+    ],
+  ])('the main name is verified, and then a name that %s', (_, answers, status, text) => {
+    const { code, said } = force(answers);
+    expect([code, said.split('a write was taken')[1]]).toEqual([status, expect.stringContaining(text)]);
+  });
+
+  test.each([
+    [apiTarget, true],
+    [traffic.standby.target, false],
+  ])('if a service behind %s does not start, a forced move moves users: %s', (host, hasMoved) => {
+    const { code, changes, said } = force({ 'describe-target-health': '0', 'describe-load-balancers': host });
+    expect([code, changes.includes('put-object us-west-2')]).toEqual([1, hasMoved]);
+    expect(said).toContain('too little runs');
+  });
+
+  test.each([
+    ['promote-dr.sh', force],
+    ['failback.sh', failBack],
+  ])('%s moves the writer and the other names if one has no record', (_, move) => {
+    const rows = ['shop', 'admin'].map(
+      (name) => `${name}.example.com. A\t[null]\told.example.net.\tNone\tNone\tFalse\tNone\t{}`,
+    );
+    const answers = { 'list-resource-record-sets': rows.join('\n'), 'get-change': 'INSYNC' };
+    const { code, calls, said } = move(answers, { ...shop, traffic: { ...traffic, strategy: 'record' } });
+    expect(calls).toMatch(/over-global-cluster.*"DNSName":"shop-us.*"DNSName":"admin-1/s);
+    expect(said).toContain('PROBLEM with api.example.org: api.example.org is not in the hosted zone Z0EXAMPLEORG');
+    expect([code, said.includes('== DONE')]).toEqual([1, false]);
+  });
+
+  test('`idle` asks before it takes capacity from a name that has not moved', () => {
+    const answers = {
+      'describe-global-clusters': formatGlobalCluster(STANDBY, STANDBY),
+      'dig.api.example.org': '198.51.100.11',
+    };
+    expect(play('promote-dr.sh', ['idle'], 'no', answers, app)).toMatchObject({
+      code: 1,
+      changes: [],
+      said: expect.stringContaining('api.example.org is NOT SEEN'),
+    });
+  });
 });

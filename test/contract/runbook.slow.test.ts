@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { shellQuote } from '../../core/base/shell.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { buildEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';
 import { commandsOf, commandsOfScript, complaint } from './aws-commands.ts';
 import { ROOT } from './sources.ts';
@@ -62,7 +64,14 @@ function scheduled(name: string) {
 
 const config: Config = {
   ...example,
-  applications: { shop, blog, full, replica: withReplica(blog), none: { ...blog, database: { kind: 'none' } } },
+  applications: {
+    shop,
+    blog,
+    full,
+    entrances: { ...blog, traffic: { ...requireZone(blog.traffic), entrances: [...buildEntrances(blog, 2)] } },
+    replica: withReplica(blog),
+    none: { ...blog, database: { kind: 'none' } },
+  },
 };
 const files = Object.keys(config.applications).flatMap((name) =>
   renderRunbook(config, name).map((file) => ({ path: `${name}/${file.name}`, ...file })),
@@ -78,7 +87,7 @@ describe('the exported scripts', () => {
 
   const hasShellcheck = spawnSync('shellcheck', ['--version']).status === 0;
   // Between them these have every part that a script can have.
-  const varied = scripts.filter(({ path }) => /^full|^(blog|none|replica).(promote|force)/.test(path));
+  const varied = scripts.filter(({ path }) => /^full|^(blog|none|replica|entrances).(promote|force)/.test(path));
   test.runIf(hasShellcheck).each(varied)('$path: passes shellcheck (runs only where it is installed)', ({ text }) => {
     const { stdout } = spawnSync('shellcheck', ['-f', 'gcc', '-'], { input: text, encoding: 'utf8' });
     expect(stdout).toBe('');

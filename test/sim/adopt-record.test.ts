@@ -1,6 +1,6 @@
 import { type HealthCheckConfig, type ResourceRecordSet, Route53Client } from '@aws-sdk/client-route-53';
 import { describe, expect, test } from 'vitest';
-import { adoptRecord } from '../../cli/adopt-record/adopt.ts';
+import { adoptEntrances } from '../../cli/adopt-record/entrances.ts';
 import { loadArtifacts } from '../../cli/artifacts.ts';
 import type { AskFlag } from '../../core/aws/flag-answer.ts';
 import { withRecordTarget } from '../../core/aws/record-moves.ts';
@@ -8,6 +8,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
 import { buildFailoverPairSets, diffRecordSets } from '../../core/traffic/stop/pair.ts';
 import { outage } from '../../sandbox/application/user.ts';
+import { withEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { setStage } from './world.ts';
 
@@ -72,7 +73,9 @@ async function beforeAdoption(
   const adopt = (answer: () => Promise<string | undefined> = async () => 'yes', of = traffic, askFlag?: AskFlag) => {
     const terminal = { isColored: false, print, show: print, printError: print, prompt: answer };
     const timer = { getNow_ms: () => clock.now_ms(), sleep: (duration_ms: number) => clock.sleep(duration_ms) };
-    return stage.play(() => adoptRecord({ route53, timer, terminal, askFlag }, of, { isConfirmed: false }));
+    return stage.play(() =>
+      adoptEntrances({ route53, timer, terminal, askFlag }, of, { isConfirmed: false, describeFailure: String }),
+    );
   };
   /** For how many seconds the writes of users failed, behind each of eight resolvers. */
   const failed_s = async (): Promise<number> => {
@@ -94,6 +97,20 @@ describe('replacement of a simple record with failover records', () => {
     const { traffic, readSets, change, failed_s } = await beforeAdoption('1');
     change(diffRecordSets(readSets(), buildFailoverPairSets(traffic, traffic.healthCheckId)));
     expect(await failed_s()).toBeGreaterThan(0);
+  });
+
+  test('each entrance gets a pair with its own targets, also after one whose zone is missing', async () => {
+    const { traffic, adopt, lines } = await beforeAdoption('1', {}, withEntrances(2));
+    const entrances = (traffic.entrances ?? []).map((one, index) =>
+      index === 0 ? { ...one, hostedZoneId: 'Z0GONE' } : one,
+    );
+    expect(await adopt(undefined, { ...traffic, entrances })).toBe(1);
+    expect(lines.at(-1)).toContain('No failover pair is confirmed for api.example.org.');
+    expect(lines.join('\n')).toMatch(
+      new RegExp(`admin.example.com .*${entrances[1]?.home.target}, health check ${traffic.healthCheckId}`),
+    );
+    expect(await adopt()).toBe(0);
+    expect(lines.filter((line) => line.includes('is there already'))).toHaveLength(2);
   });
 
   test.each(['1', '2'])('no user request fails during adopt-record or its undo (seed %s)', async (seed) => {

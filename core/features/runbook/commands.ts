@@ -1,5 +1,6 @@
-import { getHostToResolve } from '../../aws/alias.ts';
+import { getHostToResolve, listRecordNames } from '../../aws/alias.ts';
 import { getMinHealthyCount, withMinimumAtDesired } from '../../aws/capacity.ts';
+import { listFurtherEntrances, splitAppByEntrance } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { shellQuote } from '../../base/shell.ts';
@@ -135,7 +136,19 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     const expectedResult = !hasZone(app.traffic)
       ? driverResult
       : `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` ends with the addresses that \`dig +short ${app.traffic.standby.target}\` gives.${furtherNames && ` Check the same for ${furtherNames}.`}`;
-    return { plannedOrder: 9, commands, expectedResult, troubleshooting };
+    const entranceResults = splitAppByEntrance(app)
+      .slice(1)
+      .flatMap((one) =>
+        listRecordNames(one.traffic).map(
+          (name) => `\`${getHostToResolve(one, name)}\` leads to \`${one.traffic.standby.target}\`.`,
+        ),
+      );
+    return {
+      plannedOrder: 9,
+      commands,
+      expectedResult: [expectedResult, ...entranceResults].join(' '),
+      troubleshooting,
+    };
   },
   verify: buildVerifyStep,
 };
@@ -234,6 +247,9 @@ function buildVerifyStep(app: ApplicationConfig): ManualStep {
     commands: [
       `${(!hasFront(app) && curlWithHeaders) || `curl -sS -m 5 ${statusOnly}`} ${shellQuote(healthUrl)}`,
       ...(writeUrl === undefined ? [] : [`${curlWithHeaders ?? 'curl -sS -m 5'} -X POST ${shellQuote(writeUrl)}`]),
+      ...listFurtherEntrances(app.traffic).flatMap(({ healthUrl: url }) =>
+        url === undefined ? [] : `curl -sS -m 5 ${statusOnly} ${shellQuote(url)}`,
+      ),
     ],
     expectedResult: `200${writeUrl === undefined ? '' : ', and a write that is taken'}. Write down the time.`,
     troubleshooting: `${firstRemedy}. After 401, 403 or no connection, ${headers ? 'check that jq is installed, or ' : ''}ask from where users are.`,

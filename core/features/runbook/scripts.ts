@@ -1,3 +1,4 @@
+import { listFurtherEntrances } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { usesApiGateway } from '../../base/entrance.ts';
 import { mayMove } from '../../base/mode.ts';
@@ -10,6 +11,7 @@ import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatNeededPrograms } from './advice.ts';
 import { CAPACITY_BASH } from './bash/capacity.ts';
+import { ENTRANCES_BASH, NO_ENTRANCES_BASH } from './bash/entrances.ts';
 import { FAILBACK_MAIN_BASH } from './bash/failback.ts';
 import { FENCE_BASH } from './bash/fence.ts';
 import { FORCE_HOME_MAIN_BASH } from './bash/force-home.ts';
@@ -98,7 +100,9 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
 }
 
 function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): readonly string[] {
-  const { script, gatewayScript = script } = getTrafficRunbook(app, to);
+  const { script, gatewayScript = script, isPerEntrance } = getTrafficRunbook(app, to);
+  const strategyScript = usesApiGateway(config) ? gatewayScript : script;
+  const hasEntrances = listFurtherEntrances(app.traffic).length > 0;
   const { listener, restartTasks, caches = [] } = app;
   const finishMoveLines = [
     ...(restartTasks ? getDatabaseRunbook(app).reconnectBash : []),
@@ -119,7 +123,8 @@ function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): 
     ...(listSingleWriterTables(app).length === 0
       ? ['stop_writes() { :; }']
       : [AWAIT_LAST_WRITES_BASH, hasServicesOrWorkers(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
-    usesApiGateway(config) ? gatewayScript : script,
+    hasEntrances && isPerEntrance ? `use_strategy() {\n${strategyScript}\n}\nuse_strategy` : strategyScript,
+    hasEntrances ? ENTRANCES_BASH : NO_ENTRANCES_BASH,
     ...listSwitchesBashParts(app, to).filter((part) => !script.includes(part)),
     ...(listener === undefined ? [] : [SWITCH_LISTENER_BASH]),
     ...(caches.length === 0 ? [] : [CACHES_BASH]),

@@ -32,6 +32,7 @@ export function createStopRunbook(
       PAIR_QUERY: `ResourceRecordSets[?Name=='${escapeRecordName(record)}.'&&${followsFlag}].Name`,
     },
     bashLoops: byRecords.bashLoops,
+    isPerEntrance: true,
     script: [byFlag.script, 'use_record_sets() {', byRecords.script, '}', CHECK_PAIR_BASH].join('\n'),
   };
 }

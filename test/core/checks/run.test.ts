@@ -132,6 +132,16 @@ test('the same fault in two entrances gives two findings, each with its own key'
   ]);
 });
 
+test('only the main entrance must fail over by itself for an armed promote', async () => {
+  const { findings } = await judge(
+    {},
+    { app: { ...createApp(), armed: { maxLoss_s: 300, veto_s: 60 } } as ApplicationConfig },
+  );
+  expect(findings.map(({ what }) => what)).toEqual([
+    expect.stringMatching(/^shop.example.com .* never moves it by itself/),
+  ]);
+});
+
 test('exchanged standby targets fail, and the fix has the right target', async () => {
   const { findings } = await judge({}, { app: createApp([toEntrance('api', 'admin'), toEntrance('admin', 'api')]) });
   expect(findings).toMatchObject(

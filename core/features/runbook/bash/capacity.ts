@@ -91,7 +91,7 @@ are_services_up() {
   PROGRESS=''
   each_to_service is_service_up
 }
-is_up_unless_worker() { [ "$WORKER" = yes ] || is_service_up; }
+is_up_unless_worker() { [ "$WORKER" = yes ] || is_service_up || may_start_later; }
 are_user_services_up() {
   PROGRESS=''
   each_to_service is_up_unless_worker

@@ -12,6 +12,7 @@ if [ "$ACTION" = idle ]; then
 fi
 print_heading 'Check'
 check_traffic
+check_entrances
 prepare_move
 start_user_services
 run_own_capacity
@@ -33,10 +34,11 @@ run_own_ready
 finish_move
 print_heading "Lead users to $TO"
 route_home
+route_entrances route_home
 verify_traffic
 run_own_served
 print_outcome
 log "$APP runs in $TO, and $FROM stands by. When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
 log "Does your infrastructure code say where $APP is active? Plan it before anybody applies it."
-require_workers_moved
+require_all_moved
 `;

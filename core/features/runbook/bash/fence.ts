@@ -57,6 +57,7 @@ require_source_unused() {
   has_moved || die "$APP is not seen to run in $TO: $risk"
   is_dns_switched || confirm "$LAGGING_HOST is NOT SEEN to lead to $TO ($\{PROGRESS# }): $risk
 Go on only if you know that users are in $TO." "$FROM"
+  confirm_entrances_left
 }
 
 # Stops the services in $FROM and, at home, closes the listeners. Sets FENCED=yes only if all services are seen stopped.

@@ -37,9 +37,10 @@ if is_routed_home && [ "$ALREADY_MOVED" = yes ] && are_services_up && is_served;
   set_switches_after_writer
   set_switches_before_users
   switch_workers_on
+  route_entrances force_route_home
   run_own_served
   print_outcome
-  require_workers_moved
+  require_all_moved
   log "Nothing to do: $\{MOVED_PARTS:-writer and users} are in $TO already, and so is the capacity."
   exit
 fi
@@ -65,6 +66,7 @@ run_own_ready
 finish_move
 print_heading "Lead users to $TO"
 force_route_home
+route_entrances force_route_home
 verify_traffic
 run_own_served
 print_outcome
@@ -76,5 +78,5 @@ else
   log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
 fi
 log "If a promote was running, it pauses then: do not press Retry. If it still runs now, stop its execution in Step Functions."
-require_workers_moved
+require_all_moved
 `;

@@ -4,6 +4,7 @@ import { bash } from '../../../base/shell.ts';
 export const PROMOTE_MAIN_BASH = bash`
 # ---- Main steps ----
 move_planned() {
+  check_entrances
   ADVICE_IF_REFUSED="If it hangs or home dies meanwhile, and losing data is better than waiting: bash $SCRIPT failover"
   confirm "A SWITCHOVER of $APP from $FROM to $TO. Nothing is lost; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
   start_user_services
@@ -53,6 +54,7 @@ finish_promote() {
   finish_move
   print_heading "Lead users to $TO"
   route_to_standby
+  route_entrances route_to_standby
   verify_traffic
   run_own_served
   print_outcome
@@ -63,7 +65,7 @@ finish_promote() {
     log "When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
   fi
   log "The way home, once $FROM is well: $\{WAY_HOME:-bash failback.sh}"
-  require_workers_moved
+  require_all_moved
 }
 
 check_caller
