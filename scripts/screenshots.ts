@@ -14,7 +14,7 @@ async function takePicture(name: string, subject: Page | Locator): Promise<void>
   console.log(path);
 }
 
-/** Two people promote shop, as docs/on-call/incident.md tells it. One real second is ten simulated ones. */
+/** Two people promote shop, as docs/on-call/incident.md tells it. */
 async function playIncident(page: Page): Promise<void> {
   const findButton = (name: string): Locator => page.getByRole('button', { name });
   const findMessage = (hasText: RegExp): Locator => page.getByRole('article').filter({ hasText }).first();
@@ -24,7 +24,7 @@ async function playIncident(page: Page): Promise<void> {
   const dialog = page.getByRole('dialog');
   await dialog.getByText('Data loss').first().waitFor();
   // The dialog changes once more, after Muster's second check of home.
-  await page.waitForTimeout(2_000);
+  await page.waitForTimeout(12_000);
   await takePicture('plan', dialog);
   await submit(page, 'us-west-2', 'us-east-1 does not answer');
   await findButton('Approve ...').last().waitFor();

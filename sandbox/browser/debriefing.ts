@@ -1,4 +1,5 @@
 import { parseOperationKind } from '../../core/base/kinds.ts';
+import { isArmedRequest } from '../../core/engine/armed.ts';
 import { formatDuration, getElapsed_s } from '../../core/engine/format/text.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { watchHome } from '../rehearsal/imposed-home.ts';
@@ -81,19 +82,35 @@ export class Debriefing {
       return html`<h2>Debriefing</h2><p>The ${kind} ended: <b>${result.outcome}</b>. ${ended?.why}</p>`;
     const whole_s = (Date.parse(verifiedAt) - zero_ms) / 1_000;
     const asked_s = rounds.reduce((sum, one) => sum + getElapsed_s(one.askedAt, one.decision?.at ?? one.askedAt), 0);
-    const people_s = Math.min(whole_s, (Date.parse(requestedAt) - zero_ms) / 1_000 + asked_s);
+    const untilRequest_s = (Date.parse(requestedAt) - zero_ms) / 1_000;
+    const noticing_s = measureNoticing_s(operation, untilRequest_s);
+    const people_s = Math.min(whole_s, untilRequest_s + asked_s) - noticing_s;
     const until = `${formatDuration(Math.round(whole_s))} from ${from} until Muster had verified the move`;
     // Without a lost region, the world's figures begin at the request or later, and users may have failed before it.
     const outage_s =
       plan.forced && lost !== undefined ? undefined : measureOngoingOutage_s(samples, zero_ms, endedAt_ms);
-    return figures(result, plan.forced, { until, whole_s, people_s }, outage_s);
+    return figures(result, plan.forced, { until, whole_s, noticing_s, people_s }, outage_s);
   }
+}
+
+/** Returns the time until Muster's alert, or until its own request. It is 0 if people asked without an alert. */
+function measureNoticing_s(operation: Operation, untilRequest_s: number): number {
+  const outage = operation.ended?.report?.outage;
+  if (outage?.noticing_s === undefined) return 0;
+  return Math.max(0, untilRequest_s - (isArmedRequest(operation) ? 0 : outage.deciding_s));
+}
+
+interface Times {
+  readonly until: string;
+  readonly whole_s: number;
+  readonly noticing_s: number;
+  readonly people_s: number;
 }
 
 function figures(
   { kind, home, rto_s, trueLoss_s, overhead_s, steps }: RehearsalResult,
   isForced: boolean,
-  { until, whole_s, people_s }: { readonly until: string; readonly whole_s: number; readonly people_s: number },
+  { until, whole_s, noticing_s, people_s }: Times,
   outage_s: number | undefined,
 ): Html {
   // While the old region serves, users wait only for the move itself.
@@ -106,8 +123,14 @@ function figures(
   const beyond_s = (kind === 'promote' ? overhead_s : home?.overhead_s) ?? 0;
   const muster_s = Math.max(0, beyond_s - Math.max(0, beside_s));
   const parts = [
-    { name: 'People', color: 'gold', took_s: people_s, what: 'until the request, and for approvals' },
-    { name: 'AWS', color: 'blue', took_s: Math.max(0, whole_s - people_s - muster_s), what: 'for all that it moved' },
+    ...(noticing_s > 0 ? [{ name: 'Noticing', color: 'dim', took_s: noticing_s, what: 'until the alert' }] : []),
+    { name: 'People', color: 'gold', took_s: people_s, what: 'to request and approve' },
+    {
+      name: 'AWS',
+      color: 'blue',
+      took_s: Math.max(0, whole_s - noticing_s - people_s - muster_s),
+      what: 'for all that it moved',
+    },
     { name: 'Muster', color: 'plum', took_s: muster_s, what: 'for everything else' },
   ];
   const before_s = (nth: number): number => parts.slice(0, nth).reduce((sum, one) => sum + one.took_s, 0);
@@ -116,7 +139,7 @@ function figures(
     <div class="columns"><p><b class="figure">${told(downtime_s)}</b><br>of downtime, ${outage_s === undefined ? 'until a user could write again' : 'in which some or all users could not write'}</p><p><b class="figure">${told(lost_s)}</b><br>of writes lost</p></div>
     <p>${until}:</p>
     <svg width="100%" height="12" aria-hidden="true">${parts.map(({ color, took_s }, nth) => html`<rect fill="var(--${color})" x="${percent(before_s(nth))}" width="${percent(took_s)}" height="12"/>`)}</svg>
-    <div class="columns">${parts.map(({ name, color, took_s, what }) => html`<p><svg width="12" height="10" aria-hidden="true"><rect fill="var(--${color})" width="8" height="10"/></svg><b>${name} ${formatDuration(Math.round(took_s))}</b><br><small>${what}</small></p>`)}</div>`;
+    <div class="columns phases">${parts.map(({ name, color, took_s, what }) => html`<p><svg width="12" height="10" aria-hidden="true"><rect fill="var(--${color})" width="8" height="10"/></svg><b>${name} ${formatDuration(Math.round(took_s))}</b><br><small>${what}</small></p>`)}</div>`;
 }
 
 const told = (value_s: number | null | undefined): string => {

@@ -4,6 +4,10 @@ import type { VirtualClock } from '../../simulator/clock.ts';
 export const SPEEDS = [0, 1, 10, 60] as const;
 export type Speed = (typeof SPEEDS)[number];
 
+/** The speeds until one is chosen. At the usual speed, a minute of reading would cost ten minutes of downtime. */
+const USUAL_SPEED: Speed = 10;
+const READING_SPEED: Speed = 1;
+
 /** How long people wait at most, in real time, until the world notices what they did. */
 const REACTION_MS = 50;
 /** After a stall of this machine the world catches up no more than this much real time. */
@@ -14,7 +18,8 @@ export class Drive {
   readonly #clock: VirtualClock;
   /** Queued user actions. They run from a simulated timer, because a timer added while the clock advances would be lost. */
   readonly #inbox: (() => Promise<void>)[] = [];
-  #speed: Speed = 10;
+  #speed: Speed = USUAL_SPEED;
+  #isSpeedChosen = false;
   #isEnded = false;
 
   constructor(clock: VirtualClock) {
@@ -40,6 +45,7 @@ export class Drive {
   setSpeed(speed: Speed): void {
     const set = (): void => {
       this.#speed = speed;
+      this.#isSpeedChosen = true;
     };
     // In between, the next tick could be seconds away at the new speed.
     if (this.#speed === 0) set();
@@ -52,10 +58,14 @@ export class Drive {
 
   /**
    * Runs the clock until `end` is called, and pauses it while `isSeen` returns false. If a timer throws, the error goes
-   * to `onError` and the clock continues.
+   * to `onError` and the clock continues. Until a speed is chosen, the clock runs in real time while `isReading`.
    */
-  async run(isSeen: () => boolean, onError: (error: unknown) => void): Promise<void> {
-    this.#tick();
+  async run(
+    isSeen: () => boolean,
+    onError: (error: unknown) => void,
+    isReading: () => boolean = () => false,
+  ): Promise<void> {
+    this.#tick(isReading);
     let last_ms = performance.now();
     let due_ms = 0;
     const onAdvance = async (from_ms: number, to_ms: number): Promise<void> => {
@@ -79,9 +89,10 @@ export class Drive {
     }
   }
 
-  #tick(): void {
+  #tick(isReading: () => boolean): void {
     for (const what of this.#inbox.splice(0)) what();
+    if (!this.#isSpeedChosen) this.#speed = isReading() ? READING_SPEED : USUAL_SPEED;
     // After the actions, because one may change the speed.
-    this.#clock.after(Math.max(10, this.#speed * REACTION_MS), () => this.#tick());
+    this.#clock.after(Math.max(10, this.#speed * REACTION_MS), () => this.#tick(isReading));
   }
 }

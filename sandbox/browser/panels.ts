@@ -79,9 +79,11 @@ function scenarioHtml({ world }: Play, { scenario }: Picked, all: readonly Scena
 /** For people who see Muster for the first time. */
 function guide({ config }: Play['world']): Html {
   const [name, app] = Object.entries(config.applications)[0] ?? [];
+  const command = config.slack.command ?? DEFAULT_SLASH_COMMAND;
   return html`<ol>
     <li>Press <b>Lose ${app?.home}</b>.</li>
-    <li>Type <code>${config.slack.command ?? DEFAULT_SLASH_COMMAND} promote ${name}</code> in the channel, and fill in the dialog.</li>
+    <li>Type <code>${command} promote ${name}</code> in the channel, and fill in the dialog.</li>
     <li>Choose another approver under <b>You are</b>, and approve: in the channel, or under <b>Home</b>.</li>
+    <li>Press <b>Restore ${app?.home}</b>, and type <code>${command} failback ${name}</code>.</li>
   </ol>`;
 }

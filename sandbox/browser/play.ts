@@ -1,4 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
+import { getPhase } from '../../core/slack/messages/state.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import { type Breaker, createBreaker } from '../ports/breakage.ts';
 import { attendOwnPauses } from '../rehearsal/own-pauses.ts';
@@ -80,6 +81,17 @@ export class Play {
   /** Performs a person's action in Slack. Rejects with the reason if their screen does not offer that action. */
   act(account: string, act: Extract<Act, { readonly as: string }>): Promise<void> {
     return this.drive.act(() => this.#hands(account, act));
+  }
+
+  /** Returns whether one of these Slack accounts has a dialog open, or an operation waits for a decision. */
+  isWaitingFor(accounts: readonly string[]): boolean {
+    const { world } = this;
+    if (accounts.some((account) => world.slack.workspace.views.top(account) !== undefined)) return true;
+    const now = new Date(world.clock.now_ms()).toISOString();
+    return world
+      .operationIds()
+      .flatMap((id) => world.operation(id) ?? [])
+      .some((operation) => ['asking', 'paused'].includes(getPhase(operation, world.config, now).phase));
   }
 
   /**

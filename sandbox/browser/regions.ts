@@ -14,12 +14,13 @@ export function regionsHtml(world: World, running: RunningApplication, last: Sam
   return html`${SIDES.map((side) => {
     const region = app[side];
     const isLost = !world.environment.regionServes(region);
+    const isImpaired = !isLost && running.application.faultShare(region) > 0;
     const tasks = Object.entries(state.running).map(([service, count]) => `${service} ${count[side]}`);
     // The newest sample may be a second older than the loss.
     const served = isLost ? 0 : (last?.servedIn[region] ?? 0);
-    return html`<section class="region${isLost && ' lost'}" aria-label="${region}">
+    return html`<section class="region${isLost && ' lost'}${isImpaired && ' impaired'}" aria-label="${region}">
       <h2>${region} <small>${side}</small></h2>
-      <p class="state">${isLost ? 'Does not answer' : 'Answers'}</p>
+      <p class="state">${isLost ? 'Does not answer' : isImpaired ? 'Fails in part' : 'Answers'}</p>
       <dl>
         <dt>Database</dt><dd>${database(running, region, state.writer)}</dd>
         ${tasks.length > 0 && html`<dt>${capitalize(formatCountNouns(app))}</dt><dd>${isLost ? 'out of reach' : `${tasks.join(', ')} running`}</dd>`}

@@ -72,7 +72,9 @@ export class Stage {
     play
       .begin(isWatched)
       .catch((error: unknown) => this.#tell(undefined, `The scripted people stopped: ${wordsOf(error)}`));
-    await play.drive.run(() => this.#windows.size > 0, this.#options.onError);
+    const isReading = (): boolean =>
+      !isWatched && play.isWaitingFor([...this.#windows].flatMap(({ screen }) => screen?.person.account ?? []));
+    await play.drive.run(() => this.#windows.size > 0, this.#options.onError, isReading);
   }
 
   /** Connects a browser window, and returns a function that disconnects it. */

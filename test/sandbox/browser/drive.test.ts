@@ -49,3 +49,23 @@ test('the simulation continues after a change from the highest speed to the lowe
   drive.end();
   await ended;
 });
+
+test('the simulation runs in real time while people read, until they choose a speed', async () => {
+  const drive = new Drive(new VirtualClock(0));
+  let isReading = false;
+  const ended = drive.run(
+    () => true,
+    console.error,
+    () => isReading,
+  );
+  const readSpeed = async (reads: boolean): Promise<number> => {
+    isReading = reads;
+    await drive.act(() => undefined);
+    return drive.speed;
+  };
+  expect([await readSpeed(true), await readSpeed(false)]).toEqual([1, 10]);
+  drive.setSpeed(10);
+  expect(await readSpeed(true)).toBe(10);
+  drive.end();
+  await ended;
+});

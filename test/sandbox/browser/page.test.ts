@@ -55,6 +55,7 @@ describe.runIf(executable !== undefined)(
       const region = ana.getByRole('dialog').getByRole('textbox').first();
       await ana.getByRole('dialog').getByText('Data loss').first().waitFor();
       expect(await listViolations(ana)).toEqual([]);
+      await ana.getByRole('button', { name: '1x', pressed: true }).waitFor();
       // From the dialog over its text to the first field.
       await ana.keyboard.press('Tab');
       await ana.keyboard.press('Tab');
@@ -74,6 +75,8 @@ describe.runIf(executable !== undefined)(
     });
 
     test('the database writer stays at home when the second approver declines', async () => {
+      await bo.getByRole('button', { name: '1x', pressed: true }).waitFor();
+      await press(bo, '10x');
       await press(bo, 'Decline ...');
       await submit(bo, 'it is back in a minute');
       await headed(ana, /^DECLINED/);
