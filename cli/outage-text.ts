@@ -63,38 +63,63 @@ const formatCells = (widths: readonly number[], cells: readonly string[]): strin
     .join('  ')
     .trimEnd();
 
-const RESULT_WIDTHS = [7, 28, 11, 18, -13, -10];
+const RESULT_WIDTHS = [7, 28, 11, 10, -9, -14, -9];
 const SOURCE_WIDTHS = [7, 12, 21, 0];
 
-function formatMove({ by, move, touched }: OutageRow): string {
-  if (move === null) return touched ? 'no move' : 'not touched';
-  return `${move === 'none' ? 'users only' : move}${by === 'muster' ? ' (armed)' : ''}`;
+function formatMove({ move, touched }: OutageRow): string {
+  if (move === null) return touched ? 'no move' : 'not needed';
+  return move === 'none' ? 'users only' : move;
 }
 
-function formatRow(row: OutageRow, after_s: number | null): string[] {
-  const { outage, title, failed_min, waiting_min, reason, setting, broken } = row;
-  const after = after_s === null ? 'never' : formatDuration(after_s);
-  const minutes = [failed_min, waiting_min].map((one) => `${one.toFixed(1)} min`);
-  return [
-    formatCells(RESULT_WIDTHS, [outage, title, after, formatMove(row), ...minutes]),
-    ...[reason, setting, broken.length === 0 ? null : `Broken: ${broken.join(', ')}`].flatMap((text) =>
-      wrapText(text ?? '', BELOW_ROW),
-    ),
-  ];
+const formatMinutes = (span_min: number): string => `${span_min.toFixed(1)} min`;
+
+function formatDataLost(lost_s: number | null): string {
+  if (lost_s === null) return 'unknown';
+  if (lost_s === 0) return 'none';
+  return lost_s < 60 ? formatDuration(lost_s) : formatMinutes(lost_s / 60);
 }
 
-export function formatOutages(config: Config, circumstances: Circumstances, rows: readonly OutageRow[]): string {
-  const { app, application, hits } = circumstances;
-  const after = hits === 'home' ? 'paged' : 'told';
-  return [
+const FIRST_NOTICE = { home: 'paged', standby: 'told' } as const;
+
+export const formatTableHead = ({ app, application, hits }: Circumstances, rowCount: number): string =>
+  [
     ...wrapText(
-      `${application}, if ${rows.length === 1 ? 'this' : 'each'} outage had hit its ${hits} region, ${app[hits]}`,
+      `${application}, if ${rowCount === 1 ? 'this' : 'each'} outage had hit its ${hits} region, ${app[hits]}`,
     ),
     '',
-    formatCells(RESULT_WIDTHS, ['outage', 'what failed', `${after} after`, 'move', 'failed writes', 'by waiting']),
-    ...rows.flatMap((row) => formatRow(row, row[`${after}_s`])),
+    formatCells(RESULT_WIDTHS, [
+      'outage',
+      'what failed',
+      `${FIRST_NOTICE[hits]} after`,
+      'move',
+      'downtime',
+      'without a move',
+      'data lost',
+    ]),
+  ].join('\n');
+
+export function formatTableRow({ hits }: Circumstances, row: OutageRow): string {
+  const { outage, title, by, failed_min, waiting_min, dataLost_s, reason, setting, broken } = row;
+  const after_s = row[`${FIRST_NOTICE[hits]}_s`];
+  const after = after_s === null ? 'never' : formatDuration(after_s);
+  const figures = [formatMinutes(failed_min), formatMinutes(waiting_min), formatDataLost(dataLost_s)];
+  const notes = [
+    by === 'muster' ? 'Muster moved it by itself (armed).' : null,
+    reason,
+    setting,
+    broken.length === 0 ? null : `Broken: ${broken.join(', ')}`,
+  ];
+  return [
+    formatCells(RESULT_WIDTHS, [outage, title, after, formatMove(row), ...figures]),
+    ...notes.flatMap((text) => wrapText(text ?? '', BELOW_ROW)),
+  ].join('\n');
+}
+
+export function formatTableNotes(config: Config, circumstances: Circumstances, rows: readonly OutageRow[]): string {
+  return [
     '',
-    'Two minutes in which half of the writes fail count as one. "By waiting" is without Muster.',
+    'Downtime is the time in which writes fail. Two minutes in which half of them fail count as one.',
+    '"Data lost" is the span of confirmed writes that are missing at the end.',
     ...listRemarks(config, circumstances).flatMap((text) => wrapText(text)),
     '',
     formatCells(SOURCE_WIDTHS, ['outage', 'really in', 'assumed', 'source']),

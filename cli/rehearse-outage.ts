@@ -9,14 +9,21 @@ import { withoutModes } from '../sandbox/world/modes.ts';
 import { OUTAGE_MINUTES, PAST_OUTAGES, type PastOutage } from '../sandbox/world/past-outages.ts';
 import { AS_CONFIGURED } from '../sandbox/world/seed.ts';
 import { loadWithDirectTransport } from './explore-pool.ts';
-import { formatOutages, formatOutageTimeline, listNoteSentences, listRemarks } from './outage-text.ts';
+import {
+  formatOutageTimeline,
+  formatTableHead,
+  formatTableNotes,
+  formatTableRow,
+  listNoteSentences,
+  listRemarks,
+} from './outage-text.ts';
 import { createProgressLine } from './progress-line.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed, printIgnoredModes } from './simulated.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse --outage NAME|all [--hits home|standby] [--asleep] [--config FILE] [--app NAME] [--seed N] [--json]
 
-  Plays ${OUTAGE_MINUTES} minutes of a past outage of AWS in your region, and compares the failed writes with waiting.
+  Plays ${OUTAGE_MINUTES} minutes of a past outage of AWS in your region, and shows the downtime with and without a move.
   --outage NAME  all, or one of these with its timeline:
 ${PAST_OUTAGES.map(({ name, title }) => `                 ${name}  ${title}`).join('\n')}
   --hits SIDE    the region that fails: home (default) or standby
@@ -43,7 +50,7 @@ export const hasOutageFlag = (args: readonly string[]): boolean =>
 
 function chooseOutages(input: string | undefined): readonly PastOutage[] {
   if (input === undefined) throw new UsageError('--hits and --asleep go with --outage, such as --outage all');
-  const chosen = PAST_OUTAGES.filter(({ name }) => input === 'all' || input === name);
+  const chosen = PAST_OUTAGES.filter(({ name }) => input === 'all' || input === name || input === `outage-${name}`);
   if (chosen.length > 0) return chosen;
   throw new UsageError(
     `--outage takes all or one of ${PAST_OUTAGES.map(({ name }) => name).join(', ')}, not '${input}'`,
@@ -99,14 +106,18 @@ export const rehearseOutageCommand = (args: readonly string[]): Promise<number> 
       const played = await playRun(target, run, loadWithDirectTransport, AS_CONFIGURED).finally(() =>
         progress.show(''),
       );
-      rows.push(buildRow(outage, circumstances, played));
-      if (outages.length === 1 && !values.json) console.log(formatOutageTimeline(outage, listMoments(played)));
+      const row = buildRow(outage, circumstances, played);
+      rows.push(row);
+      if (values.json) continue;
+      if (outages.length === 1) console.log(formatOutageTimeline(outage, listMoments(played)));
+      if (rows.length === 1) console.log(formatTableHead(circumstances, outages.length));
+      console.log(formatTableRow(circumstances, row));
     }
     const [note, remarks] = [listNoteSentences(rows).join(' '), listRemarks(config, circumstances)];
     console.log(
       values.json
         ? JSON.stringify({ application, hits, note, remarks, outages: rows })
-        : formatOutages(config, circumstances, rows),
+        : formatTableNotes(config, circumstances, rows),
     );
     return rows.some(({ broken }) => broken.length > 0) ? 1 : 0;
   });

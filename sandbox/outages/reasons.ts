@@ -1,6 +1,7 @@
 import { servesBoth } from '../../core/base/config/serves.ts';
 import { formatDuration } from '../../core/base/units.ts';
 import { getLargestLoss_s } from '../../core/data/stores.ts';
+import { isApprovedByMuster } from '../../core/engine/armed.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getTrafficKind, needsRoute53 } from '../world/kinds/traffic.ts';
 import { isTouched, OUTAGE_MINUTES, type PastOutage } from '../world/past-outages.ts';
@@ -132,12 +133,13 @@ function explainCost(played: Case): readonly Reason[] {
   ];
 }
 
-/** The minutes of a row leave out the loss that people approve. */
-function explainLoss({ plan, facts }: Operation): readonly Reason[] {
+/** A row shows the true loss. People decide without knowing it, by an upper bound. */
+function explainLoss(move: Operation): readonly Reason[] {
+  const { plan, facts } = move;
   const loss_s = getLargestLoss_s(facts.expectedLoss_s, facts.data);
   if (!plan.forced || (loss_s.known && loss_s.value === 0)) return [];
-  const amount = loss_s.known ? formatDuration(Math.ceil(loss_s.value)) : 'an unknown amount';
-  return [{ why: `The move is forced. Its approval accepts a worst case of ${amount} of lost writes.` }];
+  const amount = loss_s.known ? `up to ${formatDuration(Math.ceil(loss_s.value))}` : 'unknown size';
+  return [{ why: `${isApprovedByMuster(move) ? 'Muster' : 'The approvers'} accepted a loss of ${amount}.` }];
 }
 
 function explainEarlyUsers({ isServedByStandby, isStandbyReadOnly }: Case): readonly Reason[] {

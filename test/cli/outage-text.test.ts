@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readConfig } from '../../cli/config-file.ts';
-import { formatOutages } from '../../cli/outage-text.ts';
+import { formatTableHead, formatTableNotes, formatTableRow } from '../../cli/outage-text.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { OutageRow } from '../../sandbox/outages/row.ts';
 import { PAST_OUTAGES } from '../../sandbox/world/past-outages.ts';
@@ -11,15 +11,21 @@ test('the table fits 100 columns with long names, and shows a broken rule in its
   const rows = PAST_OUTAGES.map(
     ({ name, title, region, source }): OutageRow => ({
       ...{ outage: name, title, region, source, assumed: '80 % of requests fail', caveat: null, touched: true },
-      ...{ paged_s: 1_799, told_s: 60, move: 'none', by: 'muster', failed_min: 120, waiting_min: 30 },
+      ...{ paged_s: 1_799, told_s: 60, move: 'none', by: 'muster', failed_min: 120, waiting_min: 30, dataLost_s: 825 },
       ...{ reason: `${application} fails. `.repeat(3), setting: null, broken: ['heals'] },
     }),
   );
   const app = config.applications['shop'] as ApplicationConfig;
   const circumstances = { application, app, hits: 'home', hasPaging: false, isAsleep: false } as const;
-  const text = formatOutages({ ...config, groups: { all: [[application]] } }, circumstances, rows);
+  const text = [
+    formatTableHead(circumstances, rows.length),
+    ...rows.map((row) => formatTableRow(circumstances, row)),
+    formatTableNotes({ ...config, groups: { all: [[application]] } }, circumstances, rows),
+  ].join('\n');
   expect(text.split('\n').filter((line) => line.length > 100)).toEqual([]);
-  expect(text).toMatch(/users only \(armed\).*Broken: heals.*In 2020-11, Muster broke its own rules: heals/s);
+  expect(text).toMatch(
+    /users only +120\.0 min +30\.0 min +13\.8 min\n.*\(armed\).*Broken: heals.*In 2020-11, Muster broke its own rules: heals/s,
+  );
   expect(text).toContain('No one is paged: add paging. People notice after 15 minutes.');
   expect(text).toMatch(/--app chooses another.*without its group all.*the real outages lasted hours\.$/s);
 });

@@ -37,12 +37,19 @@ test('Muster reports a failing standby while the RDS API fails there too', async
   const { status, out } = await type('--outage 2021-12 --hits standby --config examples/configs/aurora.yaml');
   expect(status).toBe(0);
   expect(out).toMatch(/^ +\d:\d\d {2}Slack: The standby of store fails/m);
+  expect(out).not.toContain('users meet');
   expect(out).toContain('Alarms are not simulated.');
   expect(out.split('\n').filter((line) => line.length > 100)).toEqual([]);
 });
 
+test('a forced move’s row shows the true loss, with the approved bound below it', async () => {
+  const { out } = await type('--outage 2021-12');
+  expect(out).toMatch(/60 % of requests fail in us-east-1.*SIMULATED promote.*Writes failed for/s);
+  expect(out).toMatch(/failover .* min +[\d.]+ m?s\n +The approvers accepted a loss of up to \d+ min/);
+});
+
 test('people who are asleep are paged, and request nothing', async () => {
-  const [row] = JSON.parse((await type('--outage 2025-10 --asleep --json')).out).outages as OutageRow[];
+  const [row] = JSON.parse((await type('--outage outage-2025-10 --asleep --json')).out).outages as OutageRow[];
   expect(row).toMatchObject({ paged_s: expect.any(Number), move: null, failed_min: row?.waiting_min, broken: [] });
 });
 
