@@ -1,5 +1,6 @@
 import { COMMANDS } from '../core/slack/commands.ts';
 import { LOCAL_COMMANDS } from './local-commands.ts';
+import { wrapAndIndent } from './wrap.ts';
 
 /** The `/dr` commands that are sent to the deployed Muster. Excludes `help`, which this command line answers itself. */
 export const REMOTE_COMMAND_NAMES: readonly string[] = COMMANDS.filter(
@@ -30,10 +31,6 @@ const SECTIONS: Readonly<Record<string, Partial<Record<CommandName, string>>>> =
     failback: 'move back to the home region',
   },
 };
-
-/** Breaks a text at its spaces, so that each line fits 80 columns after an indent of two. */
-export const wrapAndIndent = (text: string): string =>
-  (text.match(/\S.{0,77}(?= |$)|\S+/g) ?? []).map((line) => `  ${line}`).join('\n');
 
 function formatOtherCommands(names: readonly string[]): string {
   const explained = Object.values(SECTIONS).flatMap((section) => Object.keys(section));

@@ -18,9 +18,9 @@ import { toCredentialsError } from './access/sign-in-errors.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
 import { readConfig, readStandbyRegion } from './config-file.ts';
 import { exists, writeWholeFile } from './files.ts';
-import { wrapAndIndent } from './help.ts';
 import { chooseReportDocument, getReportOptionsHelp, type ReportDocument } from './report-document.ts';
 import { requireWebUrl, runWithUsageErrors, UsageError } from './usage.ts';
+import { wrapAndIndent } from './wrap.ts';
 
 const OPTIONS_HELP = `  --json           print only JSON; while it watches, one line for each change
   --no-watch       do not watch the operation afterwards

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { formatOverview, wrapAndIndent } from '../../cli/help.ts';
+import { formatOverview } from '../../cli/help.ts';
 import { LOCAL_COMMANDS } from '../../cli/local-commands.ts';
+import { wrapAndIndent } from '../../cli/wrap.ts';
 import { COMMAND_NAMES } from '../../core/slack/commands.ts';
 
 const LINES = formatOverview().split('\n');
