@@ -11,6 +11,7 @@ const LEADING_LINK_PATTERN = /^(, (or|and) |\. (Or |Otherwise |If it is right, )
 /** The terms of muster.yaml inside the texts of checks, each with its replacement. */
 const PLAIN_TERMS: readonly (readonly [RegExp, string])[] = [
   [/target of muster\.yaml/, 'entrance of the application'],
+  [/no name of muster\.yaml/, 'no name in this account'],
   [/, which muster\.yaml names for/, ' for'],
   [/ \(writesThrough: \w+\)/, ''],
   [/up to active\.max/, 'up to its full size'],

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
+import { isSameLeftBehind, type LeftBehind } from '../base/left-behind.ts';
 import { mayDeleteDatabase, mayMove } from '../base/mode.ts';
 import { isFormerHome } from '../base/side.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
@@ -8,7 +9,9 @@ import { isDatabaseStopped } from '../data/stopped-database.ts';
 import { formatList } from '../engine/format/block-kit.ts';
 import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
+import { listLeftBehind } from '../engine/left-behind.ts';
 import type { Operation } from '../engine/operation.ts';
+import type { Readiness } from '../engine/readiness.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
 import { getApprovedApp } from '../engine/terms.ts';
 import { findPartedRegion } from '../plan/old-writer.ts';
@@ -36,6 +39,7 @@ import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-
 export type FollowUp =
   | FenceFollowUp
   | SkippedFollowUp
+  | UnmovedFollowUp
   | MoveFollowUp<'code'>
   | BackupFollowUp
   | (RescueSnapshot & { readonly kind: 'snapshot' })
@@ -73,6 +77,14 @@ interface FenceFollowUp extends MoveFollowUp<'fence'> {
 interface SkippedFollowUp extends MoveFollowUp<'skipped'>, SkippedWork {
   /** Describes the work that is still open. */
   readonly says: string;
+}
+
+/** A promote has left names, databases or other applications behind. */
+interface UnmovedFollowUp extends MoveFollowUp<'unmoved'> {
+  readonly application: string;
+  /** The move's target region. */
+  readonly to: string;
+  readonly leftBehind: readonly LeftBehind[];
 }
 
 /** The health check is not confirmed to be pinned. */
@@ -150,6 +162,7 @@ export function listFollowUps(
       says,
       ...(intentHolder && findSkippedWork(intentHolder)),
     })),
+    ...listUnmovedFollowUps(intentHolder),
     ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listBackupFollowUps(endedOperations, now),
     ...listSnapshotFollowUps(endedOperations),
@@ -180,6 +193,24 @@ const listFollowUpIfOpen = <Kind extends FollowUp['kind']>(
   operation?.ended !== undefined && isOpen(operation)
     ? [{ kind, operation: operation.id, region: operation.plan.from }]
     : [];
+
+function listUnmovedFollowUps(move: Operation | undefined): readonly UnmovedFollowUp[] {
+  if (move === undefined || !isMoveFromHome(move.plan) || isBackHomeWithoutFailback(move)) return [];
+  const { application, id, plan } = move;
+  const leftBehind = listLeftBehind(move);
+  return leftBehind.length === 0
+    ? []
+    : [{ kind: 'unmoved', operation: id, region: plan.from, application, to: plan.to, leftBehind }];
+}
+
+/** Removes the parts that readiness no longer finds left behind. Readiness keeps a finding while it cannot check it. */
+export function withoutMovedParts(followUp: FollowUp, readiness: Readiness | undefined): readonly FollowUp[] {
+  if (followUp.kind !== 'unmoved' || readiness === undefined) return [followUp];
+  const leftBehind = followUp.leftBehind.filter((entry) =>
+    readiness.findings.some((finding) => finding.leftBehind && isSameLeftBehind(finding.leftBehind, entry)),
+  );
+  return leftBehind.length === 0 ? [] : [{ ...followUp, leftBehind }];
+}
 
 function limitToRights(followUp: FollowUp, app: ApplicationConfig): FollowUp {
   if (followUp.kind === 'standby') return mayDeleteDatabase(app) ? followUp : { ...followUp, isDeletedByPeople: true };

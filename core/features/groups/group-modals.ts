@@ -76,7 +76,8 @@ export function renderGroupModal(
   separateRequests: readonly Operation[] = [],
 ): ModalView {
   const { group, members, locksByMember, fingerprint } = draft;
-  const plans = members.map((member) => toMemberPlan(member, config));
+  // A draft does not know its group yet, and would warn of the other members as left behind.
+  const plans = members.map((member) => toMemberPlan({ ...member, request: { ...member.request, group } }, config));
   const lockLines = members.flatMap(({ application }, index) =>
     (locksByMember[index] ?? []).map((lock) => `• :lock: *${application} is locked* by ${formatLock(config, lock)}`),
   );

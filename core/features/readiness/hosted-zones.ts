@@ -21,6 +21,7 @@ type ListedZone = v.InferOutput<typeof ZoneSchema>;
 const VpcsSchema = v.object({ VPCs: v.optional(v.array(v.object({ VPCId: v.string(), VPCRegion: v.string() })), []) });
 
 export interface HostedZone {
+  readonly id: string;
   readonly name: string;
   /** Undefined for a public zone. */
   readonly vpcs: v.InferOutput<typeof VpcsSchema>['VPCs'] | undefined;
@@ -31,14 +32,21 @@ const SETS_PER_PAGE = 300;
 /** The budget of Route 53 calls for reading zones. At the readiness check's rate limit, they take half a minute. */
 const MAX_CALLS = 60;
 
-const isInZone = (host: string, zoneName: string): boolean => `.${host}`.endsWith(`.${zoneName}`);
+export const UNREAD_ZONES_TEXT =
+  'the names in some hosted zones, because the account has too many records or denies them';
+
+export const isInZone = (host: string, zoneName: string): boolean => `.${host}`.endsWith(`.${zoneName}`);
 const countPages = (zone: ListedZone): number => Math.max(1, Math.ceil(zone.ResourceRecordSetCount / SETS_PER_PAGE));
 
 /** Reads as many zones of the account as `MAX_CALLS` allows: first those of `hosts`, then private ones, then the application's. */
 export async function readHostedZones(
   { app, read }: CheckContext,
   hosts: readonly string[],
-): Promise<{ readonly zones: readonly HostedZone[]; readonly isComplete: boolean }> {
+): Promise<{
+  readonly zones: readonly HostedZone[];
+  readonly isComplete: boolean;
+  readonly unreadIds: readonly string[];
+}> {
   const listed = await read({
     action: 'route53:ListHostedZones',
     region,
@@ -76,7 +84,8 @@ export async function readHostedZones(
     );
     if (zone !== undefined) zones.push(zone);
   }
-  return { zones, isComplete: zones.length === listed.length };
+  const unreadIds = listed.flatMap(({ Id }) => (zones.some(({ id }) => id === Id) ? [] : Id));
+  return { zones, isComplete: unreadIds.length === 0, unreadIds };
 }
 
 /** Reads a zone's VPCs and address records. Returns undefined if the zone needs more than `MAX_CALLS` calls to list. */
@@ -86,7 +95,12 @@ async function readZone(read: ReadAws, { Id, Name, Config }: ListedZone): Promis
     : undefined;
   const addressSets = (await readZoneSets(read, Id))?.filter(({ Type }) => ['A', 'AAAA', 'CNAME'].includes(Type));
   return (
-    addressSets && { name: Name, vpcs, setsByName: groupBy(addressSets.map(summarizeRecordSet), ({ name }) => name) }
+    addressSets && {
+      id: Id,
+      name: Name,
+      vpcs,
+      setsByName: groupBy(addressSets.map(summarizeRecordSet), ({ name }) => name),
+    }
   );
 }
 
@@ -114,6 +128,12 @@ export async function readZoneSets(read: ReadAws, Id: string): Promise<readonly 
   return undefined;
 }
 
+/** Returns the sets of a host, or else those of the nearest wildcard. */
+export function findSetsInZone(zone: HostedZone | undefined, host: string): readonly RecordSetSummary[] {
+  const wildcards = host.split('.').map((_, index, labels) => ['*', ...labels.slice(index + 1)].join('.'));
+  return [host, ...wildcards].map((name) => zone?.setsByName.get(name)).find(Boolean) ?? [];
+}
+
 /** The origin of a DNS query. An empty `vpcIds` stands for any VPC in the region. */
 interface Client {
   readonly region: string;
@@ -136,8 +156,7 @@ function findAnsweringSets(zones: readonly HostedZone[], host: string, client: C
     // Fall back to any private zone in the region, because a resolver rule may forward queries to another VPC.
     candidates.find(isOfRegion) ??
     candidates.find(({ vpcs }) => vpcs === undefined);
-  const wildcards = host.split('.').map((_, index, labels) => ['*', ...labels.slice(index + 1)].join('.'));
-  const sets = [host, ...wildcards].map((name) => zone?.setsByName.get(name)).find(Boolean) ?? [];
+  const sets = findSetsInZone(zone, host);
   const preferred = [
     sets.filter(({ routing }) => routing === `latency ${client.region}`),
     sets.filter(({ routing }) => routing !== 'weight 0'),

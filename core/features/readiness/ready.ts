@@ -103,6 +103,11 @@ const getReadinessFingerprint = ({ passed, findings, told, notChecked }: Readine
   JSON.stringify([
     passed,
     notChecked,
-    findings.map((finding) => [getFindingKey(finding), finding.seen === undefined, finding.controller?.tool]),
+    findings.map((finding) => [
+      getFindingKey(finding),
+      finding.seen === undefined,
+      finding.controller?.tool,
+      Object.entries(finding.leftBehind ?? {}).toSorted(),
+    ]),
     told.map(getFindingKey).toSorted(),
   ]);

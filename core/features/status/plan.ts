@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
+import type { LeftBehind } from '../../base/left-behind.ts';
 import { withManualAdvice } from '../../base/manual-advice.ts';
 import type { Mode } from '../../base/mode.ts';
 import type { Refusal } from '../../base/refusals.ts';
@@ -21,6 +22,8 @@ export interface PlanData {
   readonly kind: OperationKind | null;
   /** Muster's proposal first, then the alternatives. Empty if the request would be refused. */
   readonly choices: readonly PlanChoiceData[];
+  /** The names, databases and applications that do not move with it. Absent if readiness has found none. */
+  readonly leftBehind?: readonly LeftBehind[];
   /** Null if the request would be accepted. */
   readonly refusal: RefusalData | null;
 }
@@ -58,7 +61,8 @@ export function buildPlanData(
     cost: withManualAdvice(toMoveEstimate(plan, facts), application, app),
     steps: listPlanStepData(plan, app, facts),
   }));
-  return { ...subject, choices: choicesData, refusal: null };
+  const leftBehind = choices.value[0]?.facts.leftBehind;
+  return { ...subject, choices: choicesData, ...(leftBehind && { leftBehind }), refusal: null };
 }
 
 const listPlanStepData = (plan: Plan, app: ApplicationConfig, facts: PlanChoice['facts']): readonly PlanStepData[] =>

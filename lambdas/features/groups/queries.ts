@@ -4,18 +4,21 @@ import { err } from '../../../core/base/result.ts';
 import { countMovableMembers, findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LeftOutMember } from '../../../core/engine/group-request.ts';
+import { listLeftByPlan } from '../../../core/engine/left-behind.ts';
 import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
 import * as lines from '../../../core/features/groups/lines.ts';
 import { findGroupOutcome } from '../../../core/features/groups/state.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
 import type { WatchCommandData } from '../../../core/features/watch/command-data.ts';
+import { listLeftBehindWarnings } from '../../../core/slack/messages/left-behind.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { loadGroupOperations, loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 import { previewPromote } from '../status/plan.ts';
 import { observeStaggered } from './concurrency.ts';
+import { keepSharedDatabasesTogether } from './shared-databases.ts';
 
 /**
  * Loads a group request by its id or by the group's name. A name selects the newest running request, or else the newest
@@ -51,22 +54,30 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
       choices,
       why,
       isAwaited: !choices.ok && choices.failure.code.endsWith('-running'),
+      isInStandby: !choices.ok && choices.failure.code === 'already-promoted',
     };
   });
-  const leftOutMembers = results.flatMap(({ application, wave, why, isAwaited }): LeftOutMember[] =>
-    why === undefined ? [] : [{ application, wave, why, ...(isAwaited && { isAwaited }) }],
+  const leftOutMembers = results.flatMap(({ application, wave, why, isAwaited, isInStandby }): LeftOutMember[] =>
+    why === undefined
+      ? []
+      : [{ application, wave, why, ...(isAwaited && { isAwaited }), ...(isInStandby && { isInStandby }) }],
   );
-  const group = {
-    id: '',
-    name,
-    members: results.filter(({ why }) => why === undefined),
-    leftOut: leftOutMembers,
-  };
-  const plans = group.members.flatMap(({ choices }) =>
-    choices.ok ? [{ ...choices.value[0], warnings: (choices.value[0].facts.warnings ?? []).map(escapeEntities) }] : [],
+  const proposals = results.flatMap(({ choices }) => (choices.ok ? choices.value[0] : []));
+  const members = results.filter(({ why }) => why === undefined);
+  const group = await keepSharedDatabasesTogether(
+    context.ledger,
+    { id: '', name, members, leftOut: leftOutMembers },
+    proposals,
   );
+  const plans = proposals
+    .filter(({ plan }) => group.members.some(({ application }) => application === plan.application))
+    .map(({ plan, facts }) => {
+      const leftBehind = listLeftBehindWarnings(listLeftByPlan(facts, group), plan.application);
+      return { plan, facts, warnings: [...leftBehind, ...(facts.warnings ?? []).map(escapeEntities)] };
+    });
   const at = new Date().toISOString();
-  const applications = results.flatMap(({ application, wave, choices, why = null }) => {
+  const applications = results.flatMap(({ application, wave, choices }) => {
+    const why = group.leftOut.find((member) => member.application === application)?.why ?? null;
     const app = context.config.applications[application];
     return app ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: why }] : [];
   });

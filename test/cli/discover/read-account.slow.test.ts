@@ -57,27 +57,29 @@ const OPEN_KEYS: Readonly<Record<string, readonly string[]>> = {
   serverless: ['traffic.standby'],
 };
 
-test.each(readdirSync('examples/configs').map((file) => file.replace('.yaml', '')))(
-  'discover drafts a configuration that matches the example %s from its account',
-  async (example) => {
-    const { config } = await openAccount(readExample(example));
-    for (const [name, app] of Object.entries(config.applications)) {
-      const { apps, open, failedReads } = await discover(app);
-      expect(failedReads).toEqual([]);
-      expect(Object.keys(apps)).toEqual([name]);
-      expect(open).toEqual(OPEN_KEYS[example] ?? []);
-      // No API tells these keys, and the simulator makes up the middle of a database's host name.
-      const toComparable = (value: unknown) =>
-        JSON.parse(JSON.stringify(value), (key, each) => {
-          if (each === null || ['name', 'maxLoss_s', 'writesThrough', 'verify'].includes(key)) return undefined;
-          return typeof each === 'string' ? each.replace(/\.\w+(?=\.[\w-]+\.rds\.)/, '') : each;
-        });
-      expect(toComparable({ ...app, mode: 'move' })).toMatchObject(toComparable({ ...apps[name], caches: undefined }));
-      expect(apps[name].switches?.length).toBe(app.switches?.length);
-      expect(new URL(apps[name].verify.healthUrl).host).toBe(new URL(app.verify.healthUrl).host);
-    }
-  },
-);
+// Nothing in an account shows an application that only stands for a second database.
+test.each(
+  readdirSync('examples/configs')
+    .map((file) => file.replace('.yaml', ''))
+    .filter((name) => name !== 'two-databases'),
+)('discover drafts a configuration that matches the example %s from its account', async (example) => {
+  const { config } = await openAccount(readExample(example));
+  for (const [name, app] of Object.entries(config.applications)) {
+    const { apps, open, failedReads } = await discover(app);
+    expect(failedReads).toEqual([]);
+    expect(Object.keys(apps)).toEqual([name]);
+    expect(open).toEqual(OPEN_KEYS[example] ?? []);
+    // No API tells these keys, and the simulator makes up the middle of a database's host name.
+    const toComparable = (value: unknown) =>
+      JSON.parse(JSON.stringify(value), (key, each) => {
+        if (each === null || ['name', 'maxLoss_s', 'writesThrough', 'verify'].includes(key)) return undefined;
+        return typeof each === 'string' ? each.replace(/\.\w+(?=\.[\w-]+\.rds\.)/, '') : each;
+      });
+    expect(toComparable({ ...app, mode: 'move' })).toMatchObject(toComparable({ ...apps[name], caches: undefined }));
+    expect(apps[name].switches?.length).toBe(app.switches?.length);
+    expect(new URL(apps[name].verify.healthUrl).host).toBe(new URL(app.verify.healthUrl).host);
+  }
+});
 
 test('discover reads the EKS cluster and namespace from the load balancers’ Kubernetes tags', async () => {
   const { world, config } = await openAccount(readExample('eks', (text) => text.replace('pay-b77', 'other')));

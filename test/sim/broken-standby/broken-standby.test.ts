@@ -41,6 +41,7 @@ import { DEAD_ENDS, SOUND_SETUPS } from './dead-ends.ts';
 import { DELETIONS } from './deletions.ts';
 import { changeRules, DIFFERENCES, HOME_DATABASE } from './differences.ts';
 import { BROKEN_DRIVERS } from './drivers.ts';
+import { LEFT_BEHIND, SOUND_NAMES } from './left-behind.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
 import { DEAF_TOPICS, SOUND_TOPICS, seedTopic } from './paging.ts';
 
@@ -57,6 +58,7 @@ const BREAKS = [
   ...ARMED_IN_VAIN,
   ...BROKEN_DRIVERS,
   ...CLOSED_BALANCERS,
+  ...LEFT_BEHIND,
 ];
 
 const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
@@ -114,13 +116,19 @@ test.each<[string, Setup['config']]>([
   const { findings, notChecked, passed } = await checkAccount(config && { config }, report);
   expect({ findings, notChecked }).toEqual({
     findings: [],
-    notChecked: name.startsWith('EC2') ? ['the user data and variables of its instances'] : [],
+    notChecked: name.startsWith('EC2')
+      ? [
+          'the user data and variables of its instances',
+          'further load balancers of orders, whose target group is not known',
+        ]
+      : [],
   });
   expect(passed).toEqual(expect.arrayContaining([...PROTECTION_CHECK_IDS, 'load-balancers', 'database-settings']));
 });
 
 test.each<[ReadinessCheckId, string, Break[2]]>([
   ...SOUND_TOPICS,
+  ...SOUND_NAMES,
   ...SOUND_APPROVERS,
   ...SOUND_SETUPS,
   ...SOUND_AGED_PARTS,

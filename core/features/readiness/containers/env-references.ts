@@ -16,7 +16,7 @@ export interface EnvReference {
  * Removes names with a Kubernetes placeholder, such as `orders-$(STAGE)`, whose value Muster cannot read. Otherwise a
  * check would look for a queue named `orders-`.
  */
-const dropUnresolvedNames = (value: string): string =>
+export const dropUnresolvedNames = (value: string): string =>
   value.replace(/[\w.$()-]+/g, (name) => (name.includes('$(') ? ' ' : name));
 
 /**

@@ -1,0 +1,28 @@
+/** Something that an application uses, and that does not move with it. Readiness finds it, and each plan of a move records it. */
+export type LeftBehind =
+  | LeftName
+  /** A load balancer that has no name in this account. */
+  | { readonly part: 'load-balancer'; readonly name: string }
+  /** A database of no application. `mayBeMoved` means that the team's own switch or step may move it. */
+  | { readonly part: 'database'; readonly name: string; readonly mayBeMoved?: true }
+  /** Another application, which owns a database of this one, or else uses this one's database. */
+  | { readonly part: 'application'; readonly name: string; readonly isOwner: boolean };
+
+interface LeftName {
+  readonly part: 'name';
+  readonly name: string;
+  /** The name is public, and leads to a load balancer that muster.yaml lacks. Any other name may have no users. */
+  readonly isStranded?: true;
+  readonly isPrivate?: true;
+  /** How many further names of the same load balancer have no entry. */
+  readonly unlistedCount?: number;
+}
+
+export const DATABASES_GUIDE = 'docs/guides/several-databases.md';
+
+export const isStrandedName = (entry: LeftBehind): boolean => entry.part === 'name' && entry.isStranded === true;
+
+export const isSameLeftBehind = (a: LeftBehind, b: LeftBehind): boolean => a.part === b.part && a.name === b.name;
+
+export const dropRepeatedParts = (entries: readonly LeftBehind[]): readonly LeftBehind[] =>
+  entries.filter((entry, index) => entries.findIndex((one) => isSameLeftBehind(one, entry)) === index);

@@ -1,0 +1,24 @@
+import { dropRepeatedParts } from '../base/left-behind.ts';
+import { ok } from '../base/result.ts';
+import { isMove, isMoveFromHome, type PlanResult } from './plan.ts';
+import type { Topology } from './topology.ts';
+
+/**
+ * Adds what the move leaves behind to its facts, which the plan's hash does not cover. It comes from the ledger, because
+ * home may be lost. A failback gets the names that its promote left, because people may have moved those by hand.
+ */
+export function withLeftBehind(
+  result: PlanResult,
+  { earlier, leftByLastMove = [] }: Pick<Topology, 'earlier' | 'leftByLastMove'>,
+): PlanResult {
+  if (!result.ok || !isMove(result.value.plan)) return result;
+  const found = earlier?.leftBehind ?? [];
+  const entries = isMoveFromHome(result.value.plan)
+    ? found
+    : [
+        ...leftByLastMove.filter(({ part }) => part === 'name'),
+        ...found.filter(({ part }) => part === 'database' || part === 'application'),
+      ];
+  const leftBehind = dropRepeatedParts(entries);
+  return leftBehind.length === 0 ? result : ok({ ...result.value, facts: { ...result.value.facts, leftBehind } });
+}

@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest';
+import { type CheckContext, ReadError, type ReadRequest } from '../../../core/checks/check.ts';
+import { runCheck } from '../../../core/checks/run.ts';
+import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import { findHoldingFinding } from '../../../core/features/armed/holding-findings.ts';
+import { entrancesCheck } from '../../../core/features/readiness/checks/entrances.ts';
+import { applyCheckResults } from '../../../core/features/readiness/ready.ts';
+import { listLeftBehindWarnings } from '../../../core/slack/messages/left-behind.ts';
+import { checkAccount, EC2 } from './account.ts';
+import { API, withApi } from './left-behind.ts';
+
+const STRANDED = withApi({ 'api.example.org': API, 'follower.example.org': 'api.example.org' });
+const check = async (context: CheckContext, state = EMPTY_READINESS) =>
+  applyCheckResults(state, new Map([['entrances', await runCheck(entrancesCheck, context)]]), context.now, context.now);
+
+test.each<[string, 'silent' | 'denied', (request: ReadRequest<unknown>) => boolean]>([
+  ['Route 53', 'silent', ({ action }) => action.startsWith('route53:')],
+  ['home’s ELB', 'silent', ({ action }) => action.startsWith('elasticloadbalancing:')],
+  ['its zone', 'denied', ({ input }) => input['HostedZoneId'] === 'ZORG'],
+])('a stranded name is kept while %s is %s, and holds no armed promote', (_, why, isHit) =>
+  checkAccount(STRANDED, async (context) => {
+    const read: CheckContext['read'] = (request) =>
+      isHit(request) ? Promise.reject(new ReadError(why, 'it', 'it fails', 'wait')) : context.read(request);
+    const { findings } = await check({ ...context, read }, await check(context));
+    expect(findings.flatMap(({ leftBehind }) => leftBehind ?? [])).toEqual([
+      { part: 'name', name: 'api.example.org', isStranded: true },
+    ]);
+    expect(findHoldingFinding(context.app, findings)).toBeUndefined();
+  }),
+);
+
+test('the finding ends once the name is an entrance', () =>
+  checkAccount(STRANDED, async (context) => {
+    const target = { target: API, zoneId: 'Z' };
+    const entrances = [
+      {
+        record: 'API.example.org',
+        names: [],
+        hostedZoneId: 'ZORG',
+        ipv6: false,
+        home: target,
+        standby: { ...context.app.traffic.standby, zoneId: 'Z' },
+      },
+    ];
+    const app = { ...context.app, traffic: { ...context.app.traffic, entrances } };
+    expect(await check({ ...context, app }, await check(context))).toMatchObject({
+      passed: ['entrances'],
+      findings: [],
+    });
+  }));
+
+test('a name for each customer gives ten findings, and the plan counts all', async () => {
+  const names = Object.fromEntries(Array.from({ length: 40 }, (_, nth) => [`c${nth}.example.org`, API]));
+  const { findings } = await checkAccount(withApi(names), check);
+  expect(findings).toHaveLength(10);
+  expect(
+    listLeftBehindWarnings(
+      findings.flatMap(({ leftBehind }) => leftBehind ?? []),
+      'shop',
+    ),
+  ).toEqual([expect.stringContaining('and 37 more.')]);
+});
+
+test('a service whose target group is unknown is listed as not checked', () =>
+  checkAccount({ config: EC2 }, async (context) => {
+    const services = context.app.services.map((one) =>
+      one.kind === 'ec2' ? { ...one, home: { group: one.home.group } } : one,
+    );
+    const { notChecked } = await check({ ...context, app: { ...context.app, services } });
+    expect(notChecked).toContain('further load balancers of web, whose target group is not known');
+  }));
