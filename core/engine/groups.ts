@@ -1,5 +1,6 @@
 import { getMoveRules } from '../data/kinds.ts';
 import { isMoveFromHome, type Plan } from '../plan/plan.ts';
+import { findEntrancesSeen, isRescueMove } from './entrances.ts';
 import type { ApprovalRound } from './folds/rounds.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
@@ -18,9 +19,11 @@ export const isAwaitingWave = (operation: Operation): boolean =>
 export const isPausedForWave = (operation: Operation): boolean =>
   isAwaitingWave(operation) && operation.steps.get('preflight')?.pause?.cause === 'wave';
 
-/** Returns whether Muster has observed that the promote's target serves users. */
-export const hasTargetServedUsers = ({ plan, steps }: Operation): boolean =>
-  isMoveFromHome(plan) && steps.get('verify')?.outcome === 'done';
+/** Returns whether the promote's target was seen to serve users. In an outage, the main entrance is enough. */
+export const hasTargetServedUsers = (operation: Operation): boolean =>
+  isMoveFromHome(operation.plan) &&
+  (operation.steps.get('verify')?.outcome === 'done' ||
+    (findEntrancesSeen(operation)?.main != null && isRescueMove(operation)));
 
 /**
  * Returns whether the plan must be approved separately from its group: a detach that changes the database's endpoint,

@@ -1,4 +1,5 @@
 import { formatRecordTarget } from '../aws/record-sets.ts';
+import { getMainEntrance } from '../base/config/entrances.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
@@ -30,7 +31,7 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
   if (!recordSets.known) return [{ check, state: 'unanswered', what: 'that the DNS records lead home' }];
   const dead = findDeadAddress(traffic, recordSets.value);
   const others = [
-    findMissingRecordProblem(traffic, recordSets.value) ?? [],
+    findMissingRecordProblem(getMainEntrance(traffic), recordSets.value) ?? [],
     getTrafficRules(traffic)
       .listForeignSets(recordSets.value)
       .map((set) => `a record set leads to neither region’s address: ${formatRecordTarget(set)}`),

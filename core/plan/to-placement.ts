@@ -52,7 +52,7 @@ export function toRoutingPlacement(
   traffic: TimedObservation<TrafficObserved>,
   publicHealth: Placement['users'],
   app: ApplicationConfig,
-): Pick<Placement, 'dns' | 'users' | 'hasSilentResolver' | 'trafficSwitchFailure'> {
+): Pick<Placement, 'dns' | 'entrances' | 'users' | 'hasSilentResolver' | 'trafficSwitchFailure'> {
   const { isIncomplete, isPartlyElsewhere, hasSilentResolver } = traffic.known
     ? traffic.value
     : ({} as Partial<TrafficObserved>);
@@ -71,6 +71,13 @@ export function toRoutingPlacement(
   return {
     ...driverFields,
     ...(hasSilentResolver && { hasSilentResolver }),
+    ...(traffic.known &&
+      traffic.value.entrances && {
+        entrances: {
+          mainRegions: toRoutedRegions({ ...traffic.value, answer: traffic.value.entrances.mainAnswer }, app),
+          namesAtHome: traffic.value.entrances.namesAtHome,
+        },
+      }),
     // Behind an allow-list, Muster gets no response header that names the region, so the switch alone is trusted.
     dns:
       isIncomplete && (hasZone(app.traffic) || !isClosed(publicHealth))

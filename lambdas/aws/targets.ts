@@ -85,6 +85,18 @@ export async function readBalancerTargetStates(
   );
 }
 
+/** Returns the load balancers that use a target group. */
+export async function readBalancerArns(
+  region: string,
+  options: ClientOptions,
+  groupArn: string,
+): Promise<readonly string[]> {
+  const { TargetGroups = [] } = await readJoinedPages((cursor) =>
+    getElbClient(region, options).send(new DescribeTargetGroupsCommand({ TargetGroupArns: [groupArn], ...cursor })),
+  );
+  return TargetGroups.flatMap(({ LoadBalancerArns = [] }) => LoadBalancerArns);
+}
+
 /** Returns for how long a target of the group keeps running after it was told to stop. */
 export async function readDeregistrationDelay_s(
   region: string,

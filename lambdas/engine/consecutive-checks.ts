@@ -23,7 +23,9 @@ type StreakContext = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>
 function findPassingSince_ms({ operation, state }: Pick<StreakContext, 'operation' | 'state'>): number | undefined {
   const lastNote = operation.notes.findLast(
     ({ step, at, note }) =>
-      step === 'verify' && note.kind !== 'further-writes' && at >= getLastDecisionTime(operation, state),
+      step === 'verify' &&
+      !['further-writes', 'entrances-seen'].includes(note.kind) &&
+      at >= getLastDecisionTime(operation, state),
   )?.note;
   return lastNote?.kind === 'checks-pass' ? Date.parse(lastNote.since) : undefined;
 }

@@ -1,4 +1,5 @@
 import type { ClusterObserved } from '../../core/aws/topology.ts';
+import { listFurtherEntrances } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getStandbyCheckId } from '../../core/base/config/serves.ts';
 import { NO_CREDENTIALS_CODE, unknown } from '../../core/base/observed.ts';
@@ -15,9 +16,11 @@ import {
 import { createWorkerClient } from '../aws/workers.ts';
 import { getBestEffortOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
+import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { observeUserTraffic } from '../traffic/observe.ts';
 import { observeStandbyPin } from '../traffic/rotation.ts';
+import { findEntranceAnsweringAtHome } from './entrances-at-home.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
 import { HealthObserver } from './health-observer.ts';
 import { observeFrontDoors } from './observe-front-doors.ts';
@@ -64,18 +67,22 @@ export async function observePlacement(
     canReadServices: true,
     observeRouting: () => pendingTraffic,
   });
+  const pendingHomeHealth = health.observeRegion('home');
+  const pendingEntrance = observeEntrancesOfSilentHome(app, pendingHomeHealth);
   const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby, pin, switches] = await Promise.all([
     pendingWriter,
     pendingTraffic,
     observeFrontDoors(app, CALL_TIMEOUT_MS, health),
-    health.observeRegion('home'),
+    pendingHomeHealth,
     observeRegionResources(reader, 'home', pendingClusters[0]),
     observeRegionResources(reader, 'standby', pendingClusters[1]),
     observePinInTurn(reader),
     observeSwitchPlacements(app, CALL_TIMEOUT_MS, read, clients.waitForRoute53),
   ]);
+  const answeringEntrance = await pendingEntrance;
   return {
     at,
+    ...(answeringEntrance && { answeringEntrance }),
     ...(writer && { writer }),
     ...toRoutingPlacement({ ...traffic, at }, frontDoorProbes.users, app),
     ...(pin?.known === true && pin.value && { isStandbyOut: true }),
@@ -85,6 +92,19 @@ export async function observePlacement(
       [app.standby]: { ...frontDoorProbes.standby, ...standby },
     },
   };
+}
+
+/** A healthy home answers within this time, which saves the requests to its further entrances. */
+const HEAD_START_MS = 500;
+
+async function observeEntrancesOfSilentHome(
+  app: ApplicationConfig,
+  pendingHealth: ReturnType<HealthObserver['observeRegion']>,
+): Promise<string | undefined> {
+  if (app.armed === undefined || listFurtherEntrances(app.traffic).length === 0) return undefined;
+  const health = await withWaitBudget(startWaitBudget(HEAD_START_MS), pendingHealth, undefined);
+  if (health?.known && health.value.result !== 'silent') return undefined;
+  return findEntranceAnsweringAtHome(app, CALL_TIMEOUT_MS - HEAD_START_MS);
 }
 
 async function observePinInTurn({ app, clients }: PlacementReader): ReturnType<typeof observeStandbyPin> {

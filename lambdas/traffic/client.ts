@@ -34,6 +34,8 @@ export interface SwitchProgress {
 }
 
 export interface SwitchChange extends PendingChange {
+  /** The `record` of the further entrance that the change moves. Absent for the main entrance. */
+  readonly entrance?: string;
   /** True for a change that moves no users, and only keeps them in the target region. It is tried once. */
   readonly isBestEffort?: true;
   /** True if the reconciler can make this change after the operation (`observeDeferredChanges`). */

@@ -1,4 +1,5 @@
 import { type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { getMainEntrance } from '../../core/base/config/entrances.ts';
 import type { TrafficConfig } from '../../core/base/config/schema.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import type { SwitchPreview, UserMove } from './client.ts';
@@ -11,7 +12,7 @@ export function previewWithUnchangedSets(
 ): SwitchPreview {
   const summaries = sets.map(summarizeRecordSet);
   return {
-    fault: getTrafficRules(configuredApp.traffic).findMoveBlocker(summaries),
+    fault: getTrafficRules(getMainEntrance(configuredApp.traffic)).findMoveBlocker(summaries),
     setsToDestination: sets,
     isFailoverAutomatic: getTrafficRules(traffic).canFailOverWhenHomeStops(summaries, isReturningHome),
   };

@@ -61,7 +61,7 @@ function formatMemberState(member: Operation, config: Config, now: string): stri
   if (phase.phase === 'aborting') return 'Aborting';
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return phase.outcome.toUpperCase();
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
-  if (hasTargetServedUsers(member)) return 'Moved and verified';
+  if (hasTargetServedUsers(member) && hasReachedGoal(member, 'verify')) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';
   const [nextAction] = listNextActions(member);
   if (nextAction !== undefined) return STATE_TEXT_BY_NEXT_ACTION[nextAction.kind];

@@ -41,6 +41,8 @@ export interface OperationReport {
     /** A sentence for each service whose count was raised to match its recent load. Absent if there are none. */
     readonly counts?: readonly string[];
     readonly traffic: string;
+    /** Each entrance with its planned target. Absent without `traffic.entrances`. */
+    readonly entrances?: readonly { readonly record: string; readonly target: string; readonly says: string }[];
   };
   readonly plan: { readonly hash: string; readonly toolVersion: string; readonly expectedLoss: string };
   readonly participants: readonly Participant[];

@@ -109,6 +109,7 @@ function buildOverviewSections(report: OperationReport): readonly ReportSection[
       ['Database', scope.database],
       ['Services', [scope.services.join(', ') || 'none', ...(scope.counts ?? [])].join('. ')],
       ['Traffic', scope.traffic],
+      ...(scope.entrances ?? []).map(({ record, says, target }) => [record, `To ${target}. ${says}`] as const),
     ]),
     buildFactsSection('plan', 'Plan', [
       ['Hash', plan.hash],

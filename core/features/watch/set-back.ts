@@ -7,6 +7,7 @@ import { listControllers } from '../../engine/set-back.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { findServiceStartStep } from '../../plan/capacity-calls.ts';
 import { listLoadBalancedServices } from '../../plan/idle-services.ts';
+import { listNamesLeftAtHome } from '../../plan/main-dns.ts';
 import { findOldWriterUse } from '../../plan/old-writer.ts';
 import { getRegionPlacement, listStraySwitches, listWriteRegions, type Placement } from '../../plan/placement.ts';
 import { getPossibleUserAccess } from '../../plan/user-access.ts';
@@ -63,6 +64,9 @@ export function findSetBackTool(
   // Count the record as reverted only if the standby is healthy, because Route 53 also falls back to home when the
   // standby fails.
   const isRecordBack = dns.known && dns.value.includes(home) && frontDoor.known && frontDoor.value.result === 'ok';
+  // A further name may also never have moved, or have been added to muster.yaml since.
+  const namesLeft = listNamesLeftAtHome(placement, standby).join(', ');
+  if (isRecordBack && namesLeft !== '') return { setBack: `DNS sends users of ${namesLeft} to ${home}.` };
   if (!isRecordBack || !move.notes.some(({ note }) => note.kind === 'record-change-accepted')) return {};
   const setBackTool = findTool(controllers, 'record');
   return { setBack: `The record ${traffic.record} was set back to ${home}.`, ...(setBackTool && { setBackTool }) };

@@ -1,4 +1,5 @@
 import { isWriterMove } from '../../data/kinds.ts';
+import { listUnverifiedEntrances } from '../../engine/entrances.ts';
 import { formatAct } from '../../engine/format/acts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
@@ -33,7 +34,9 @@ export function formatWriterLocation(operation: Operation): string {
 export function formatTrafficLocation(operation: Operation): string {
   const { plan } = operation;
   const step = operation.steps.get('switch-traffic');
-  if (hasPassed(getMilestones(operation).usersRouted_ms)) return plan.to;
+  const entrances = listUnverifiedEntrances(operation).join(', ');
+  if (hasPassed(getMilestones(operation).usersRouted_ms))
+    return entrances ? `${plan.to}, but not confirmed for ${entrances}` : plan.to;
   if (step?.outcome === 'unconfirmed') return `${plan.to}, but not confirmed: ${quoteText(step.detail, 120)}`;
   if ((step?.acts.length ?? 0) > 0) return '*unknown*: the change was requested, its effect was not seen';
   switch (getEarlyTrafficState(operation)) {

@@ -13,6 +13,8 @@ export interface TrafficData {
   readonly pinned: boolean;
   /** True if record sets still point to home because Route 53's API did not respond. The reconciler updates them later. */
   readonly recordsLeft?: true | undefined;
+  /** The further entrances whose record sets the step could not change. The reconciler moves them later. */
+  readonly entrancesLeft?: readonly string[] | undefined;
   /** True if a failback has routed users to both regions again, by record sets or traffic dials. */
   readonly isShared?: true | undefined;
 }
@@ -28,6 +30,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
   dataSchema: v.object({
     pinned: v.boolean(),
     recordsLeft: v.optional(v.literal(true)),
+    entrancesLeft: v.optional(v.array(v.string())),
     isShared: v.optional(v.literal(true)),
   }),
   describe: (plan) => {

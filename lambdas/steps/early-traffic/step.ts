@@ -22,9 +22,14 @@ import type { Decision, Step, StepChange, StepContext } from '../../engine/runne
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import type { SwitchChange } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
+import {
+  type EntrancesObservation,
+  handleEntranceRefusal,
+  observeFurtherRecords,
+} from '../switch-traffic/entrances.ts';
 import { getUserMove, toStepChange } from '../switch-traffic/move.ts';
 
-export interface EarlyTrafficObservation {
+export interface EarlyTrafficObservation extends Pick<EntrancesObservation, 'entrances'> {
   /** The global cluster's members. Read only once the writer's move has been called or observed. */
   readonly membership: GlobalClusterMembership | undefined;
   /** The changes that would move users to the standby. Empty if users are there. */
@@ -49,19 +54,20 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   atLimit: 'go-on',
   isShortcut: true,
   pollInterval_s: 1,
-  observe: async (context) => {
+  observe: async (context, previous) => {
     const [membership, isMaintenancePageShown] = await Promise.all([
       observeMembersOnceMoving(context),
       isShowingMaintenancePage(context),
     ]);
     if (!shouldObserveTrafficSwitch(membership, isMaintenancePageShown, context)) return { membership, ...NO_CHANGES };
     const [switchState, isHomeWriting] = await Promise.all([
-      observeTrafficSwitch(context),
+      observeTrafficSwitch(context, previous?.observation.entrances),
       isHomeStillWriting(context),
     ]);
     return { membership, ...switchState, isHomeWriting, isMaintenancePageShown };
   },
   decide: decideEarlyTraffic,
+  handleRefusal: handleEntranceRefusal,
   perform: (change) => change.apply(),
 };
 
@@ -175,7 +181,12 @@ async function observeMembersOnceMoving(context: StepContext): Promise<GlobalClu
   return observation.ok ? observation.value : undefined;
 }
 
-async function observeTrafficSwitch(context: StepContext): Promise<Omit<EarlyTrafficObservation, 'membership'>> {
+async function observeTrafficSwitch(
+  context: StepContext,
+  previous: EarlyTrafficObservation['entrances'],
+): Promise<Omit<EarlyTrafficObservation, 'membership'>> {
   const { changes, fault } = await getTrafficClient(context.app).observeEarlySwitch(getUserMove(context));
-  return { pendingChanges: changes.map(toStepChange), fault };
+  if (changes.length > 0 || fault !== undefined) return { pendingChanges: changes.map(toStepChange), fault };
+  const entrances = await observeFurtherRecords(context, definition.id, previous);
+  return { pendingChanges: entrances.flatMap(({ change }) => (change ? toStepChange(change) : [])), fault, entrances };
 }

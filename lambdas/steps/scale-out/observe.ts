@@ -8,9 +8,11 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
 import { getComputeClient } from '../../compute/kinds.ts';
 import type { PreviousObservation, StepContext } from '../../engine/runner/step.ts';
+import { type EntranceMark, markEntranceServices } from '../entrance-services.ts';
 import { observeStandbyServices } from '../prewarm/step.ts';
 
-export type StartingServices = readonly (Observed<ServiceObserved> & { readonly startFailure?: string | undefined })[];
+export type StartingServices = readonly (Observed<ServiceObserved> &
+  EntranceMark & { readonly startFailure?: string | undefined })[];
 
 /** When to begin asking AWS why a service is late. Most starts finish sooner, which saves that call. */
 const EXPLAIN_AFTER_S = 75;
@@ -22,7 +24,12 @@ export async function observeStartingServices(
   previous?: PreviousObservation<StartingServices>,
 ): Promise<StartingServices> {
   const { app, now_ms, operation, state } = context;
-  const observations = await observeStandbyServices(context, previous);
+  const observations = await markEntranceServices(
+    context,
+    app.services,
+    observeStandbyServices(context, previous),
+    previous?.observation,
+  );
   if (secondsSince(state?.startedAt, now_ms) < EXPLAIN_AFTER_S || state?.status === 'paused') return observations;
   return Promise.all(
     observations.map(async (observation, index) => {

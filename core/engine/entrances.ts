@@ -1,0 +1,25 @@
+import { isMove } from '../plan/plan.ts';
+import { isOutage } from '../plan/users.ts';
+import type { Note } from './notes.ts';
+import type { Operation } from './operation.ts';
+
+export type EntrancesSeen = Extract<Note, { kind: 'entrances-seen' }>;
+
+/** Returns what `verify` last recorded of the further entrances. Undefined if none of them ever had a problem. */
+export const findEntrancesSeen = ({
+  notes,
+}: Pick<Operation, 'notes'>): (EntrancesSeen & { readonly at: string }) | undefined =>
+  notes.flatMap(({ at, note }) => (note.kind === 'entrances-seen' ? { ...note, at } : [])).at(-1);
+
+/** Returns the further entrances that failed, or that `verify` could not confirm, at its last check. */
+export function listUnverifiedEntrances(operation: Pick<Operation, 'notes'>): readonly string[] {
+  const { failing = [], unconfirmed = [] } = findEntrancesSeen(operation) ?? {};
+  return [...failing, ...unconfirmed];
+}
+
+/** Returns whether users wait for this move to end an outage. No further entrance may then delay it. */
+export const isRescueMove = ({ facts: { users, verdict }, plan }: Pick<Operation, 'facts' | 'plan'>): boolean =>
+  isMove(plan) && (plan.forced || verdict === 'lost' || (users !== undefined && isOutage(users)));
+
+export const formatNotWatched = (entrances: readonly string[]): string =>
+  `Not watched: the health of ${entrances.join(', ')}.`;

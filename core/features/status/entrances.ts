@@ -1,0 +1,14 @@
+import { listFurtherEntrances } from '../../base/config/entrances.ts';
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { listNamesLeftAtHome } from '../../plan/main-dns.ts';
+import type { Placement } from '../../plan/placement.ts';
+import type { TrafficStatus } from './data.ts';
+
+export function buildEntranceStatus(
+  placement: Placement,
+  app: ApplicationConfig,
+): Pick<TrafficStatus, 'leftAtHome' | 'notWatched'> {
+  const notWatched = listFurtherEntrances(app.traffic).map(({ record }) => record);
+  const leftAtHome = listNamesLeftAtHome(placement, app.standby);
+  return { ...(notWatched.length > 0 && { notWatched }), ...(leftAtHome.length > 0 && { leftAtHome }) };
+}
