@@ -384,3 +384,10 @@ describe('the setting `armed`', () => {
     expect(count(set('home', 'weight 90', 'id'), set('standby', 'weight 10'))).toBe(1);
   });
 });
+
+test('a further name that leads home holds the promote only while it answers there', () => {
+  const split = { ...leadingTo(HOME, STANDBY), entrances: { mainRegions: [STANDBY], namesAtHome: ['api'] } };
+  const decideWith = (change: Partial<Placement>) =>
+    summarize(decideArmedPromote(factsAt(0, { placements: row(0, check(-3, 'silent', change)) }), PLANNED));
+  expect([decideWith(split), decideWith({ ...split, answeringEntrance: 'api' })]).toEqual(['move', 'home-answers']);
+});

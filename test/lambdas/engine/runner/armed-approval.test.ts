@@ -5,6 +5,7 @@ import { pageIfArmedPromoteWaits } from '../../../../lambdas/features/armed/page
 import { approvedOperation, config, fold, HOME, ID, later, STANDBY, vote } from '../../../core/fixture.ts';
 import { naming } from '../../../core/naming.ts';
 import { type Answer, fails, fakeAws, inputsOf } from '../../aws.ts';
+import { API, withApi } from '../../entrances-fixture.ts';
 import {
   APP,
   APPROVED,
@@ -49,6 +50,20 @@ describe('automatic approvals', () => {
   ])('an automatic approval lapses permanently if %s', async (_, one, objection) => {
     expect([await object([one]), await object([one], true)]).toEqual([objection, objection]);
   });
+
+  test.each([{}, { healthUrl: undefined }])(
+    'a further name that leads home objects only while it answers there: %o',
+    async (change) => {
+      fakeAws();
+      const { ask, resolve } = net;
+      const context = { configuredApp: withApi(APP, change), operation: fold(APPROVED, VOTES) };
+      net.resolve = (resolver, name, type) =>
+        name === API || name.includes(HOME) ? [HOME_IP] : resolve(resolver, name, type);
+      expect(await finish(findArmedObjection(context))).toBeUndefined();
+      net.ask = (sent) => (sent.servername === API ? { status: 404 } : ask(sent));
+      expect(await finish(findArmedObjection(context))).toEqual({ why: naming(API, HOME) });
+    },
+  );
 
   test('an automatic approval lapses if the home region answers a fresh health probe', async () => {
     net.ask = () => ({ status: 503 });

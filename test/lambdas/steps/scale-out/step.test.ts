@@ -57,6 +57,13 @@ describe('scale-out', () => {
       why: naming('web'),
     });
   });
+  test('does not wait for a late or deleted service of a further entrance', () => {
+    for (const late of [orders({ ...ORDERS, running: 0 }), unknown('it is INACTIVE', 'NotFound')]) {
+      const marked = { ...late, isOfFurtherEntrance: true };
+      expect(decide(scaleOut, [webUp, late]).do).not.toBe('done');
+      expect(decide(scaleOut, [webUp, marked])).toMatchObject({ do: 'done', detail: naming('orders') });
+    }
+  });
   test('scales the other services while one service cannot be read', () => {
     expect(actsIn(decide(scaleOut, [unknown('silent'), orders()]))).toHaveLength(1);
     expect(decide(scaleOut, [unknown('silent'), ordersUp])).toEqual({

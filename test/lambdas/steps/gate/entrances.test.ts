@@ -1,0 +1,37 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { listEntranceObjections } from '../../../../lambdas/steps/gate/entrances.ts';
+import { checkEntrancesInDrill } from '../../../../lambdas/steps/health-checks/entrances.ts';
+import { HOME, planned, shop } from '../../../core/fixture.ts';
+import { withApi } from '../../entrances-fixture.ts';
+import { connect, net } from '../../web.ts';
+import { contextOf } from '../fixture.ts';
+
+function answerWith(atHome: number, inStandby: number): void {
+  net.resolve = (_, name) => [name.includes(HOME) ? '192.0.2.1' : '192.0.2.2'];
+  net.ask = ({ host }) => ({ status: host === '192.0.2.1' ? atHome : inStandby });
+}
+
+beforeEach(connect);
+afterEach(() => vi.restoreAllMocks());
+
+test.each([
+  ['passes', 'healthy', 200, 200, false, 0],
+  ['fails', 'healthy', 200, 503, false, 1],
+  ['needs the writer', 'healthy', 200, 503, true, 0],
+  ['is closed in both regions', 'healthy', 403, 403, false, 0],
+  ['is closed only in the standby', 'healthy', 200, 403, true, 1],
+  ['fails while home is lost', 'lost', 200, 503, false, 0],
+] as const)('judges an entrance before a move that %s', async (_, verdict, atHome, inStandby, needsWriter, count) => {
+  answerWith(atHome, inStandby);
+  const app = withApi({ ...shop(), verify: { ...shop().verify, needsWriter } });
+  const context = contextOf('preflight', 100, { app, from: planned(verdict, { app }) });
+  expect(await listEntranceObjections(context)).toHaveLength(count);
+});
+
+test.each([
+  [200, 'pass'],
+  [503, 'fail'],
+])('a drill asks a further entrance in the standby: HTTP %i', async (status, result) => {
+  answerWith(200, status);
+  expect(await checkEntrancesInDrill(withApi(shop()))).toMatchObject([{ result }]);
+});
