@@ -86,7 +86,7 @@ describe('in a lost region', () => {
       const skipped_ms = story.now_ms();
       await story.people.attend('approve', 20);
       expect(story.readSlack(skipped_ms)).toContain('Some users are not served.');
-      expect(story.readSlack(skipped_ms)).toContain(`Make api.example.org work in ${STANDBY}.`);
+      expect(story.readSlack(skipped_ms)).toContain(`make api.example.org work in ${STANDBY}.`);
       expect(await story.look('status shop')).toContain('Not watched: the health of api.example.org.');
       expect(story.readSlack()).not.toMatch(/Users are served|serves users from/);
     }),
