@@ -139,7 +139,7 @@ function figures(
     <div class="columns"><p><b class="figure">${told(downtime_s)}</b><br>of downtime, ${outage_s === undefined ? 'until a user could write again' : 'in which some or all users could not write'}</p><p><b class="figure">${told(lost_s)}</b><br>of writes lost</p></div>
     <p>${until}:</p>
     <svg width="100%" height="12" aria-hidden="true">${parts.map(({ color, took_s }, nth) => html`<rect fill="var(--${color})" x="${percent(before_s(nth))}" width="${percent(took_s)}" height="12"/>`)}</svg>
-    <div class="columns phases">${parts.map(({ name, color, took_s, what }) => html`<p><svg width="12" height="10" aria-hidden="true"><rect fill="var(--${color})" width="8" height="10"/></svg><b>${name} ${formatDuration(Math.round(took_s))}</b><br><small>${what}</small></p>`)}</div>`;
+    <div class="columns phases">${parts.map(({ name, color, took_s, what }) => html`<p><svg width="12" height="10" aria-hidden="true"><rect fill="var(--${color})" width="8" height="10"/></svg><b>${name} <span>${formatDuration(Math.round(took_s))}</span></b><br><small>${what}</small></p>`)}</div>`;
 }
 
 const told = (value_s: number | null | undefined): string => {

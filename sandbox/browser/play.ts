@@ -4,6 +4,7 @@ import { VirtualClock } from '../../simulator/clock.ts';
 import { type Breaker, createBreaker } from '../ports/breakage.ts';
 import { attendOwnPauses } from '../rehearsal/own-pauses.ts';
 import type { Scenario } from '../rehearsal/scenario.ts';
+import { offers } from '../rehearsal/seen.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { Artifacts } from '../world/deployment.ts';
 import { createWorld, type World } from '../world/world.ts';
@@ -16,6 +17,8 @@ import { Users } from './users.ts';
 /** Three in the morning, UTC, after long enough for Muster's hourly check of readiness. */
 const ZERO_MS = Date.parse('2026-11-20T03:00:00Z');
 const WARM_UP_MS = 65 * 60_000;
+/** People may decide to ignore an alert, so it slows the clock only this long. */
+const ALERT_READING_MS = 30_000;
 
 export interface PlayOptions {
   readonly config: Config;
@@ -83,10 +86,16 @@ export class Play {
     return this.drive.act(() => this.#hands(account, act));
   }
 
-  /** Returns whether one of these Slack accounts has a dialog open, or an operation waits for a decision. */
+  /** Returns whether one of these Slack accounts has an open dialog or a new alert, or an operation waits for a decision. */
   isWaitingFor(accounts: readonly string[]): boolean {
     const { world } = this;
-    if (accounts.some((account) => world.slack.workspace.views.top(account) !== undefined)) return true;
+    const { workspace } = world.slack;
+    const hasNewAlert = (account: string): boolean =>
+      workspace
+        .visibleTo(account)
+        .filter(({ ts }) => world.clock.now_ms() - Number(ts) * 1000 < ALERT_READING_MS)
+        .some(offers('modal:open-promote'));
+    if (accounts.some((account) => workspace.views.top(account) !== undefined || hasNewAlert(account))) return true;
     const now = new Date(world.clock.now_ms()).toISOString();
     return world
       .operationIds()

@@ -26,7 +26,7 @@ export function regionsHtml(world: World, running: RunningApplication, last: Sam
         ${tasks.length > 0 && html`<dt>${capitalize(formatCountNouns(app))}</dt><dd>${isLost ? 'out of reach' : `${tasks.join(', ')} running`}</dd>`}
         <dt>Users</dt><dd>${formatUsers(last?.sent[region] ?? 0, served)}</dd>
       </dl>
-      <button type="button" data-break="${region}" data-on="${isLost ? 'no' : 'yes'}">${isLost ? 'Restore' : 'Lose'} ${region}</button>
+      <button type="button" data-break="${region}" data-on="${isLost ? 'no' : 'yes'}">${isLost ? 'Restore' : 'Lose'} <span>${region}</span></button>
     </section>`;
   })}`;
 }

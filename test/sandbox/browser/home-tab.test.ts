@@ -26,6 +26,7 @@ test.runIf(executable !== undefined)(
       );
       await ana.press('Lose us-east-1');
       await ana.page.getByRole('log').getByText('shop is down').waitFor();
+      await ana.page.getByRole('button', { name: '1x', pressed: true }).waitFor();
       await ana.press('Home');
       const row = ana.home.locator('.row', { hasText: 'shop does not serve users' });
       await row.getByRole('button', { name: 'Open promote ...' }).click();
@@ -43,6 +44,10 @@ test.runIf(executable !== undefined)(
       await ana.press('60x');
       await ana.press('# incident');
       await ana.page.getByRole('log').getByRole('heading', { name: /^DONE/ }).waitFor({ timeout: 300_000 });
+      await ana.page
+        .getByRole('region', { name: 'Debriefing' })
+        .getByText(/^Noticing \d/)
+        .waitFor();
       // The watch records the move within a minute of the world.
       await expect
         .poll(() => bo.press('Refresh').then(() => bo.home.innerText()), { timeout: 60_000, interval: 1_000 })
