@@ -3,6 +3,7 @@ import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
 import { CACHES } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withBothRegions } from '../../../sandbox/rehearsal/scenarios/both-regions.ts';
 import { withDriver } from '../../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import { buildEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { withIsolation } from '../../../sandbox/rehearsal/scenarios/isolation.ts';
 import { OWN_STEPS, withSteps } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
@@ -142,6 +143,23 @@ export const DELETIONS: readonly Deletions[] = [
     setup: { config: withAddInstance, plant: ({ rds }) => rds.setAbsent(STANDBY, toMissingName('shop'), true) },
     checks: { 'database.addInstance.parameterGroup': 'instance-class' },
   },
+  {
+    name: 'a further entrance',
+    setup: combine(
+      inShop((shop) => ({
+        traffic: {
+          ...shop.traffic,
+          entrances: buildEntrances(shop, 1).map((one) => ({ ...one, names: ['v2.example.org'] })),
+        },
+      })),
+    ),
+    checks: {
+      'traffic.entrances.hostedZoneId': 'record-sets',
+      'traffic.entrances.names': 'record-sets',
+      'traffic.entrances.record': 'record-sets',
+      'traffic.entrances.SIDE.target': 'targets',
+    },
+  },
   { name: 'secret headers', setup: { config: WITH_HEADERS }, checks: { 'verify.headers.secret': 'verify-headers' } },
   { name: 'an armed application', setup: arm(), checks: { 'traffic.homeCheckId': 'record-sets' } },
   { name: 'both regions', setup: combine(withBothRegions), checks: { 'traffic.standbyCheckId': 'both-regions' } },
@@ -195,6 +213,7 @@ export const OTHER_KEYS: Readonly<Record<string, readonly string[]>> = {
     'account.id',
     'switches.SIDE',
     'traffic.endpoints',
+    'traffic.entrances.SIDE.zoneId',
     'traffic.SIDE.zoneId',
     'workers.SIDE.bus',
     'workers.SIDE.group',
@@ -203,9 +222,10 @@ export const OTHER_KEYS: Readonly<Record<string, readonly string[]>> = {
     'services.SIDE.vpc.securityGroups',
     'services.SIDE.vpc.subnets',
   ],
-  'it is an address that the watch or a drill requests': [
+  'it is an address that the watch, a move or a drill requests': [
     'drill.host',
     'drill.smokeTests.url',
+    'traffic.entrances.healthUrl',
     'verify.healthUrl',
     'verify.resolvers',
     'verify.writeUrl',

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { runSingleCheck } from '../../../cli/doctor/checks.ts';
 import { NAMED_PART_CHECK_IDS, type ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import { type CheckContext, type ReadAws, ReadError } from '../../../core/checks/check.ts';
+import { runCheck } from '../../../core/checks/run.ts';
 import { explainStandingHold } from '../../../core/features/armed/decide.ts';
 import { fenceCheck } from '../../../core/features/readiness/checks/listeners.ts';
 import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
@@ -19,7 +20,7 @@ const toKey = (path: readonly string[]): string =>
     .replace(/\b(home|standby)\b/, 'SIDE');
 
 const listFindings = async (id: ReadinessCheckId, context: CheckContext): Promise<readonly string[]> =>
-  (await getReadinessCheck(id).run(context)).flatMap((outcome) =>
+  (await runCheck(getReadinessCheck(id), context)).flatMap((outcome) =>
     outcome.verdict === 'pass' ? [] : `${outcome.verdict}: ${outcome.what}`,
   );
 

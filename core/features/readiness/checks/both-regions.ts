@@ -113,7 +113,7 @@ export const servesCheck: ReadinessCheck = {
             'serves-both',
             what,
             wholeTraffic
-              ? `let it send all users to ${home}: serves: both does not work with traffic.entrances`
+              ? `let it send all users to ${home}. The setting serves: both does not work with traffic.entrances`
               : 'set serves: both and traffic.standbyCheckId in muster.yaml (docs/guides/both-regions.md)',
           ),
         ]
