@@ -52,7 +52,8 @@ export function removeOpenParts(
   };
 
   const removeSection = (section: string): readonly CheckName[] => {
-    if (section === 'traffic') return ['plan', ...(removeEntrances() ? [] : replaceTraffic())];
+    if (section === 'traffic')
+      return removeEntrances() ? ['plan', 'entrances'] : ['plan', 'entrances', ...replaceTraffic()];
     if (section === 'verify') {
       set('verify.healthUrl', `https://${host}/`);
       return [];

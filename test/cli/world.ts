@@ -36,7 +36,7 @@ export interface CliWorld {
   /** Variables that connect an SDK client, or the command line, to the world. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** `muster <args>`, as `npx --no-install muster` runs it, against the world. */
-  muster(args: readonly string[], environment?: NodeJS.ProcessEnv): Promise<Said>;
+  muster(args: readonly string[], environment?: NodeJS.ProcessEnv, timeout_ms?: number): Promise<Said>;
   close(): Promise<void>;
 }
 
@@ -97,8 +97,8 @@ export async function openCliWorld(change = (config: Config): Config => config, 
     config: parsed.value.config,
     folder,
     environment,
-    muster: (args: readonly string[], more: NodeJS.ProcessEnv = {}) =>
-      run(file, args, folder, { ...environment, ...more }),
+    muster: (args: readonly string[], more: NodeJS.ProcessEnv = {}, timeout_ms = 50_000) =>
+      run(file, args, folder, { ...environment, ...more }, timeout_ms),
     close: async () => {
       await listening.close();
       wall.stop();
@@ -107,9 +107,15 @@ export async function openCliWorld(change = (config: Config): Config => config, 
   });
 }
 
-function run(file: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv): Promise<Said> {
+function run(
+  file: string,
+  args: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv,
+  timeout_ms: number,
+): Promise<Said> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [file, ...args], { cwd, env, timeout: 50_000 }, (error, out, err) => {
+    const child = execFile(process.execPath, [file, ...args], { cwd, env, timeout: timeout_ms }, (error, out, err) => {
       const { code } = (error ?? { code: 0 }) as { code?: number | string | null };
       resolve({ status: typeof code === 'number' ? code : -1, out, err });
     });

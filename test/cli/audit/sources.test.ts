@@ -92,6 +92,7 @@ test('an entrance without a standby or a name has its own finding, and the other
     await readSubjects(...globalCluster('orders'), ...lone, ...nameless, ...entrance('www'), ...entrance('api')),
   ).toMatchObject([
     {
+      skippedChecks: expect.arrayContaining(['entrances']),
       names: ['www.desk.example', 'api.desk.example', 'blog.desk.example'],
       app: { traffic: { strategy: 'record', entrances: [{ record: 'api.desk.example' }] } },
       gaps: [

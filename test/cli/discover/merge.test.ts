@@ -184,3 +184,9 @@ test('two applications on one load balancer share one entrance', async () => {
   expect([members, open]).toEqual([['desk+api'], []]);
   expect([apps.desk.traffic.names, apps.desk.traffic.entrances]).toEqual([['api.desk.example'], undefined]);
 });
+
+test('an application that is left out takes no shared worker with it', async () => {
+  const fronts = ['admin', 'www'].flatMap((name) => inSharedCluster(name, [name], { DB }));
+  const { apps } = await write([...ORDERS, ...fronts, ...inSharedCluster('jobs', [], { DB })], ['admin']);
+  expect(apps.desk.services).toMatchObject([{ name: 'www' }, { name: 'jobs' }]);
+});
