@@ -51,7 +51,7 @@ export const LONG_STAY_FAULTS: Readonly<Record<string, Trouble>> = {
     fits: ({ traffic }) => traffic.strategy === 'stop' || traffic.strategy === 'arc',
     begin: (stage) => {
       const target = normalizeHostName(stage.app.config.traffic.home.target);
-      const sets = (recordsOf(stage.world, stage.app, stage.now_ms()) as readonly RecordSet[]).filter(
+      const sets = (recordsOf(stage.world, stage.app.entrances[0], stage.now_ms()) as readonly RecordSet[]).filter(
         (set) => summarizeRecordSet(set).target === target,
       );
       if (!isStayingAway(stage) || sets.length === 0) return Promise.reject(new Error('home has no unused record set'));

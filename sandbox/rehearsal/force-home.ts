@@ -1,6 +1,7 @@
 import { getHostToResolve } from '../../core/aws/alias.ts';
 import { withRecordTarget } from '../../core/aws/record-moves.ts';
 import { type RecordSet, shouldMoveRecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { getTrafficOfName } from '../../core/base/config/entrances.ts';
 import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
 import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../core/base/side.ts';
@@ -147,10 +148,13 @@ export class WayHomeByHand {
     const { traffic, home } = config;
     const listHomeSets = (): readonly RecordSet[] => {
       const toKey = ({ Name, Type, SetIdentifier }: RecordSet): string => `${Name} ${Type} ${SetIdentifier}`;
-      const ledHome = this.#firstSets.filter((set) => shouldMoveRecordSet(summarizeRecordSet(set), traffic)).map(toKey);
+      const getEntrance = ({ Name = '' }: RecordSet) => getTrafficOfName(requireZone(traffic), Name);
+      const ledHome = this.#firstSets
+        .filter((set) => shouldMoveRecordSet(summarizeRecordSet(set), getEntrance(set)))
+        .map(toKey);
       return (recordsOf(this.#world, this.#app, this.#world.clock.now_ms()) as RecordSet[])
         .filter((set) => ledHome.includes(toKey(set)))
-        .map((set) => withRecordTarget(set, requireZone(traffic).home, requireZone(traffic)));
+        .map((set) => withRecordTarget(set, getEntrance(set).home, getEntrance(set)));
     };
     const account = this.#world.accounts.of(config);
     return getTrafficKind(traffic).moveHomeByHand(traffic, {
