@@ -80,8 +80,8 @@ type AnyAccount = NonNullable<Route53Links['anyAccount']>;
 const listAllZoneRoles = ({ applications }: Config): readonly string[] =>
   Object.values(applications).flatMap(({ traffic }) => listZoneRoles(traffic));
 
-/** Creates each `zoneRole` as the zone's owner does, or replaces the account that it trusts. */
-export function seedZoneRoles(config: Config, identities: Identities, trustedAccount: string): void {
+/** Creates each `zoneRole` as the zone's owner does. */
+function seedZoneRoles(config: Config, identities: Identities, trustedAccount: string): void {
   for (const arn of listAllZoneRoles(config)) {
     const [, path = '/', name = ''] = /:role(.*\/)(.+)$/.exec(arn) ?? [];
     identities.createRole({

@@ -274,3 +274,16 @@ describe('the `Stop` stack', () => {
     ]);
   });
 });
+
+test('with a zoneRole, adopt-record changes nothing, and its batch for the owner makes the pair', async () => {
+  const { traffic, readSets, change, adopt, lines, failed_s } = await beforeAdoption('1');
+  const foreign = { ...traffic, zoneRole: 'arn:aws:iam::444455556666:role/read-zone' };
+  const before = readSets();
+  expect(await adopt(undefined, foreign)).toBe(1);
+  expect(readSets()).toEqual(before);
+  change(JSON.parse(/--change-batch '(.*)'/.exec(lines.join('\n'))?.[1] ?? '').Changes);
+  expect(await failed_s()).toBe(0);
+  expect(await adopt(undefined, foreign)).toBe(0);
+  expect(await adopt(undefined, { ...foreign, hostedZoneId: 'Z0UNREAD' })).toBe(1);
+  expect(lines.at(-1)).toContain('must first add a DELETE');
+});

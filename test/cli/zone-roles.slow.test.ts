@@ -1,0 +1,52 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { checkApplications } from '../../cli/doctor/applications.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { withZoneRole, ZONE_ROLE, ZONE_ROLE_FAULTS } from '../../sandbox/world/zone-role.ts';
+import { buildShape } from '../sim/stories/shape.ts';
+import { type CliWorld, openCliWorld } from './world.ts';
+
+const WITHOUT_ROLE = buildShape(['no-db', 'ecs', 'stop']);
+let cli: CliWorld;
+beforeAll(async () => {
+  cli = await openCliWorld(() => withZoneRole(WITHOUT_ROLE));
+  Object.assign(process.env, cli.environment);
+  await writeFile(join(cli.folder, 'muster.yaml'), cli.yaml);
+});
+afterAll(() => cli.close());
+
+const runDoctor = async (config: Config) =>
+  (await checkApplications(config, '111122223333', true)).filter(({ what }) => /\bzone\b|record|route53/.test(what));
+
+async function listAuditFindings(): Promise<readonly string[]> {
+  const { out } = await cli.muster(['audit', '--config', 'muster.yaml', '--json']);
+  const findings: readonly { verdict: string; what: string }[] = JSON.parse(out).applications[0].findings;
+  return findings.map(({ verdict, what }) => `${verdict}: ${what}`).filter((text) => /\bzone\b|route53/.test(text));
+}
+
+test('doctor, audit and adopt-record read the zone through its role', async () => {
+  expect(new Set((await runDoctor(cli.config)).map(({ status }) => status))).toEqual(new Set(['ok']));
+  expect(await listAuditFindings()).toEqual([]);
+  expect(await cli.muster(['adopt-record', 'shop'])).toMatchObject({
+    status: 0,
+    out: expect.stringContaining('is there already'),
+  });
+});
+
+test('doctor and audit say "not checked" if the caller may not assume the role', async () => {
+  onTestFinished(ZONE_ROLE_FAULTS.refused(cli.world, ZONE_ROLE));
+  const what = `the zone of ${ZONE_ROLE} was not checked, because you may not assume that role`;
+  expect((await runDoctor(cli.config)).filter(({ status }) => status !== 'ok')).toMatchObject([
+    { status: 'skipped', what },
+  ]);
+  expect(await listAuditFindings()).toEqual([`unknown: ${what}`]);
+});
+
+test('without the key, the zone is denied, and doctor names the key', async () => {
+  expect(await runDoctor(WITHOUT_ROLE)).toContainEqual(
+    expect.objectContaining({
+      todo: expect.stringContaining('If the zone is in another account, set traffic.zoneRole'),
+    }),
+  );
+});
