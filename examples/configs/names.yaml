@@ -59,15 +59,15 @@ applications:
       flag: { bucket: store-flag-frankfurt, key: store/standby-is-active }
       healthCheckId: 11111111-2222-3333-4444-555555555555
       recordsInStack: false # muster adopt-record makes the failover pairs
-      record: www.example.com # the main entrance
+      record: www.store.example.com # the main entrance
       hostedZoneId: Z0EXAMPLECOM
       home: { target: www-123456.eu-west-1.elb.amazonaws.com }
       standby: { target: www-654321.eu-central-1.elb.amazonaws.com }
       entrances:
-        - record: api.example.com
+        - record: api.store.example.com
           home: { target: api-123456.eu-west-1.elb.amazonaws.com }
           standby: { target: api-654321.eu-central-1.elb.amazonaws.com }
-          healthUrl: https://api.example.com/health
+          healthUrl: https://api.store.example.com/health
         - record: admin.example.org
           hostedZoneId: Z0EXAMPLEORG
           zoneRole: arn:aws:iam::444455556666:role/read-zone # it only reads that zone
@@ -75,9 +75,9 @@ applications:
           standby: { target: admin-654321.eu-central-1.elb.amazonaws.com }
           healthUrl: https://admin.example.org/health
     verify:
-      healthUrl: https://www.example.com/health
-      writeUrl: https://www.example.com/health/write
+      healthUrl: https://www.store.example.com/health
+      writeUrl: https://www.store.example.com/health/write
     drill:
-      record: drill.example.com # an unused name in the main entrance's zone
+      record: drill.store.example.com # an unused name in the main entrance's zone
       scaleOut_percent: 25
-      smokeTests: [{ kind: http, name: front-page, url: "https://www.example.com/" }]
+      smokeTests: [{ kind: http, name: front-page, url: "https://www.store.example.com/" }]

@@ -1,6 +1,6 @@
+import type { ResourceRecordSet } from '@aws-sdk/client-route-53';
 import { expect, test } from 'vitest';
 import type { Config } from '../../core/base/config/schema.ts';
-import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { ZONE_SESSION_POLICY } from '../../core/base/config/zone-roles.ts';
 import { recordsOf } from '../../sandbox/rehearsal/led.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
@@ -37,19 +37,17 @@ async function deploy(file: Config) {
 }
 
 test('an application with its zone in a third account is ready, drills, moves and returns, and only reads there', async () => {
-  const stage = await deploy(inAnotherAccount(buildShape(['no-db', 'ecs', 'stop'])));
+  const stage = await deploy(inAnotherAccount(buildShape(['no-db', 'ecs', 'arc'])));
   const { world, config, script, app, checkReadiness, move } = stage;
-  const { route53 } = world.accounts.ofZone(app.config);
-  const { hostedZoneId: HostedZoneId, standby } = requireZone(app.config.traffic);
+  const { route53, recoveryCluster } = world.accounts.ofZone(app.config);
+  const { traffic } = app.config;
+  const { hostedZoneId: HostedZoneId, controls } = 'controls' in traffic ? traffic : expect.unreachable();
   // The zone's owner gives SECONDARY a health check of their own account, and PRIMARY keeps the application's.
-  const HealthCheckId = route53.seedHealthCheck({
-    Type: 'HTTPS',
-    FullyQualifiedDomainName: standby.target,
-    Disabled: true,
-  });
-  const Changes = recordsOf(world, app, world.clock.now_ms()).map((set) => ({
+  recoveryCluster.seedControl(controls.standby, true);
+  const HealthCheckId = route53.seedHealthCheck({ Type: 'RECOVERY_CONTROL', RoutingControlArn: controls.standby });
+  const Changes = (recordsOf(world, app, world.clock.now_ms()) as ResourceRecordSet[]).map((set) => ({
     Action: 'UPSERT',
-    ResourceRecordSet: { HealthCheckId, ...set },
+    ResourceRecordSet: set.Failover === 'SECONDARY' ? { ...set, HealthCheckId } : set,
   }));
   createDirectReader(world, app)('us-east-1', route53.service, 'ChangeResourceRecordSets', {
     HostedZoneId,
@@ -106,11 +104,8 @@ test('people promote without the role, and the plan of the failback names it', a
   const person = world.person(Object.values(config.people)[0]?.slack[0] ?? '');
   await play(() => person.type('/dr failback shop'));
   await pass(30);
-  const text = world.slack.workspace.messages
-    .ever(config.slack.channel)
-    .map((message) => person.read(message))
-    .join('\n');
-  console.log(text.slice(-2500));
+  const text = person.read(await play(() => person.waitForModal()));
+  console.log(text);
   expect(text).toContain(`Muster may not assume ${ZONE_ROLE}`);
   expect(text).not.toContain('API does not answer');
 });

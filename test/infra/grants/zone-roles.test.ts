@@ -19,7 +19,11 @@ const listAssumers = (config: Config): readonly string[] =>
 
 test('only the functions that read a zone may assume its role', () => {
   expect(listAssumers(FILE)).toEqual([]);
-  expect(listAssumers(withZoneRole(FILE))).toEqual(['command'].map((name) => `${name} ${ZONE_ROLE}`));
+  expect(listAssumers(withZoneRole(FILE))).toEqual(
+    ['command', 'readiness', 'step-read-approval', 'step-preflight', 'step-promote-database', 'step-stop-writes'].map(
+      (name) => `${name} ${ZONE_ROLE}`,
+    ),
+  );
 });
 
 test('the role is not among the rights that a promote needs', () => {
