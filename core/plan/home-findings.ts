@@ -2,6 +2,7 @@ import { formatRecordTarget } from '../aws/record-sets.ts';
 import { getMainEntrance } from '../base/config/entrances.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
+import { lacksZoneRole } from '../base/config/zone-roles.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { listServicesOfKind } from '../compute/rules.ts';
 import type { FailbackDecision } from '../data/database-plan.ts';
@@ -28,7 +29,10 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
   const check = 'record-sets';
   if (!hasZone(traffic) || recordSets === undefined)
     return [{ check, state: 'out-of-reach', what: 'the address that users get' }];
-  if (!recordSets.known) return [{ check, state: 'unanswered', what: 'that the DNS records lead home' }];
+  if (!recordSets.known) {
+    const cause = lacksZoneRole(recordSets) ? `. ${recordSets.why}` : '';
+    return [{ check, state: 'unanswered', what: `that the DNS records lead home${cause}` }];
+  }
   const dead = findDeadAddress(traffic, recordSets.value);
   const others = [
     findMissingRecordProblem(getMainEntrance(traffic), recordSets.value) ?? [],

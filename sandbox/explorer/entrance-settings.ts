@@ -2,6 +2,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { changeShop } from '../rehearsal/scenarios/aws.ts';
 import { buildEntrances, withApiService, withEntrances } from '../rehearsal/scenarios/entrances.ts';
 import type { SeedChanges } from '../world/seed-changes.ts';
+import { withZoneRole } from '../world/zone-role.ts';
 import { repeat } from './lots.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
@@ -32,5 +33,14 @@ export const ENTRANCE_SETTINGS = {
     configure: (config: Config, value: unknown): Config =>
       value === 'omitted' ? changeShop(config, withApiService) : withEntrances(COUNTS[`${value}`] ?? 0)(config),
     seed: (value: unknown): SeedChanges => (value === 'omitted' ? OMITTED_NAME : {}),
+  },
+  /** A central DNS account has the main entrance's zone. No application may then move by its records. */
+  zoneRole: {
+    values: [...repeat(4, () => false), true],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_: unknown, { traffic = 'stop', trafficDriver, neighbour }: Settings): boolean =>
+      ['stop', 'stop-and-check', 'arc'].includes(`${traffic}`) && (trafficDriver ?? neighbour) === undefined,
+    configure: withZoneRole,
   },
 } as const;

@@ -22,7 +22,7 @@ function upsertRecords(
   { world: { accounts, clock, random }, app: { config } }: Stage,
   sets: readonly RecordSet[],
 ): void {
-  const { id: accountId, route53 } = accounts.of(config);
+  const { id: accountId, route53 } = accounts.ofZone(config);
   const Changes = sets.map((ResourceRecordSet) => ({ Action: 'UPSERT', ResourceRecordSet }));
   const caller = { name: 'person:the-team', region: undefined };
   void route53.service.operations['ChangeResourceRecordSets']?.(

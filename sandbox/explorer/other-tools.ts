@@ -136,10 +136,15 @@ const EXTERNAL_DNS: Trouble = {
     };
     return repeatSync(stage, MINUTE_MS, async () => {
       if (!stage.serves(config.home)) return;
-      await stage.callByHand('us-east-1', stage.world.accounts.of(config).route53.service, 'ChangeResourceRecordSets', {
-        HostedZoneId: hostedZoneId,
-        ChangeBatch: { Changes: [{ Action: 'UPSERT', ResourceRecordSet }] },
-      });
+      await stage.callByHand(
+        'us-east-1',
+        stage.world.accounts.ofZone(config).route53.service,
+        'ChangeResourceRecordSets',
+        {
+          HostedZoneId: hostedZoneId,
+          ChangeBatch: { Changes: [{ Action: 'UPSERT', ResourceRecordSet }] },
+        },
+      );
       await setBack(stage, [RECORDS]);
     });
   },

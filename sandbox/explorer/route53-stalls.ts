@@ -28,7 +28,7 @@ export async function replaceRecordsByHand(stage: Stage, app: RunningApplication
     ...recordsOf(stage.world, main, stage.now_ms()).map((set) => ({ Action: 'DELETE', ResourceRecordSet: set })),
     ...aliases.map((set) => ({ Action: 'CREATE', ResourceRecordSet: set })),
   ];
-  const { service } = stage.world.accounts.of(app.config).route53;
+  const { service } = stage.world.accounts.ofZone(app.config).route53;
   const input = { HostedZoneId: traffic.hostedZoneId, ChangeBatch: { Changes } };
   await stage.callByHand(ROUTE_53_REGION, service, 'ChangeResourceRecordSets', input).then(
     () => {

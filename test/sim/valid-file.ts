@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { stringify } from 'yaml';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Mode } from '../../core/base/mode.ts';
+import { ZONE_ROLE } from '../../sandbox/world/zone-role.ts';
 import { type Surroundings, validApplication } from './valid-application.ts';
 
 const OWN = '111122223333';
@@ -97,6 +98,13 @@ function armedIfPossible(app: unknown): object {
   return 'homeCheckId' in traffic && watch !== false ? { armed: { veto_s: 120, maxLoss_s: 600 } } : {};
 }
 
+/** Gives the zone to another account, if the stack Stop leaves its records alone. No other application may share it. */
+function inForeignZoneIfPossible(app: unknown): object {
+  const { traffic, drill } = app as { traffic: { recordsInStack?: boolean }; drill?: object };
+  if (traffic.recordsInStack !== false) return {};
+  return { traffic: { ...traffic, zoneRole: ZONE_ROLE }, ...(drill && { drill: { ...drill, record: undefined } }) };
+}
+
 function withoutFirstApprover({
   people,
   approvals,
@@ -141,6 +149,7 @@ export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
       withholdRights(
         {
           ...drawn[index],
+          ...(isElsewhere || all.length === 1 ? inForeignZoneIfPossible(drawn[index]) : {}),
           ...(index === 0 && 'paging' in more ? armedIfPossible(drawn[index]) : {}),
           // The last of several applications does without the first approver, if enough remain.
           ...(index > 0 && index === all.length - 1 ? withoutFirstApprover(people) : {}),

@@ -1,5 +1,6 @@
 import { escapeRecordName } from '../../aws/alias.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { listZoneRoles } from '../../base/config/zone-roles.ts';
 import { mayMove } from '../../base/mode.ts';
 import { bash, shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
@@ -33,7 +34,7 @@ export function createStopRunbook(
     },
     bashLoops: byRecords.bashLoops,
     isPerEntrance: true,
-    script: [byFlag.script, 'use_record_sets() {', byRecords.script, '}', CHECK_PAIR_BASH].join('\n'),
+    script: [byFlag.script, 'use_record_sets() {', byRecords.script, '}', formatCheckPairBash(traffic)].join('\n'),
   };
 }
 
@@ -51,6 +52,12 @@ check_traffic() {
   fi
 }
 `;
+
+/** The caller's credentials never read a zone in another account, so a second run would not help there. */
+const formatCheckPairBash = (traffic: StopTraffic): string =>
+  listZoneRoles(traffic).length === 0
+    ? CHECK_PAIR_BASH
+    : CHECK_PAIR_BASH.replace('answers you', '$&. In another account’s zone, its owner must change the record instead');
 
 /** Bash that tests the flag's API Gateway route. It only warns, because pinning the health check moves users anyway. */
 const CHECK_FLAG_ROUTE_BASH = bash`
