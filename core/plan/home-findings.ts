@@ -30,8 +30,8 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
   if (!hasZone(traffic) || recordSets === undefined)
     return [{ check, state: 'out-of-reach', what: 'the address that users get' }];
   if (!recordSets.known) {
-    const cause = lacksZoneRole(recordSets) ? `. ${recordSets.why}` : '';
-    return [{ check, state: 'unanswered', what: `that the DNS records lead home${cause}` }];
+    const what = lacksZoneRole(recordSets) ? `DNS, because ${recordSets.why}` : 'that the DNS records lead home';
+    return [{ check, state: 'unanswered', what }];
   }
   const dead = findDeadAddress(traffic, recordSets.value);
   const others = [

@@ -31,18 +31,6 @@ applications:
         active: { min: 2, desired: 2, max: 6 }
         idle: { min: 1, desired: 1, max: 2 }
       - kind: ecs
-        name: admin
-        home:
-          cluster: prod
-          service: admin
-          targetGroupArn: arn:aws:elasticloadbalancing:eu-west-1:111122223333:targetgroup/admin/0123456789abcdef
-        standby:
-          cluster: prod
-          service: admin
-          targetGroupArn: arn:aws:elasticloadbalancing:eu-central-1:111122223333:targetgroup/admin/fedcba9876543210
-        active: { min: 2, desired: 2, max: 6 }
-        idle: { min: 1, desired: 1, max: 2 }
-      - kind: ecs
         name: api
         home:
           cluster: prod
@@ -52,6 +40,18 @@ applications:
           cluster: prod
           service: api
           targetGroupArn: arn:aws:elasticloadbalancing:eu-central-1:111122223333:targetgroup/api/fedcba9876543210
+        active: { min: 2, desired: 2, max: 6 }
+        idle: { min: 1, desired: 1, max: 2 }
+      - kind: ecs
+        name: admin
+        home:
+          cluster: prod
+          service: admin
+          targetGroupArn: arn:aws:elasticloadbalancing:eu-west-1:111122223333:targetgroup/admin/0123456789abcdef
+        standby:
+          cluster: prod
+          service: admin
+          targetGroupArn: arn:aws:elasticloadbalancing:eu-central-1:111122223333:targetgroup/admin/fedcba9876543210
         active: { min: 2, desired: 2, max: 6 }
         idle: { min: 1, desired: 1, max: 2 }
     traffic:
@@ -64,16 +64,17 @@ applications:
       home: { target: www-123456.eu-west-1.elb.amazonaws.com }
       standby: { target: www-654321.eu-central-1.elb.amazonaws.com }
       entrances:
+        - record: api.store.example.com
+          hostedZoneId: Z0EXAMPLECOM # optional, because it is the main entrance's zone
+          home: { target: api-123456.eu-west-1.elb.amazonaws.com }
+          standby: { target: api-654321.eu-central-1.elb.amazonaws.com }
+          healthUrl: https://api.store.example.com/health
         - record: admin.example.org
           hostedZoneId: Z0EXAMPLEORG
           zoneRole: arn:aws:iam::444455556666:role/read-zone # it only reads that zone
           home: { target: admin-123456.eu-west-1.elb.amazonaws.com }
           standby: { target: admin-654321.eu-central-1.elb.amazonaws.com }
           healthUrl: https://admin.example.org/health
-        - record: api.store.example.com
-          home: { target: api-123456.eu-west-1.elb.amazonaws.com }
-          standby: { target: api-654321.eu-central-1.elb.amazonaws.com }
-          healthUrl: https://api.store.example.com/health
     verify:
       healthUrl: https://www.store.example.com/health
       writeUrl: https://www.store.example.com/health/write

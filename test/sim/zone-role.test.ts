@@ -105,6 +105,6 @@ test('people promote without the role, and the plan of the failback names it', a
   await play(() => person.type('/dr failback shop'));
   await pass(30);
   const text = person.read(await play(() => person.waitForModal()));
-  expect(text).toContain(`Muster may not assume ${ZONE_ROLE}`);
+  expect(text).toContain('Muster may not assume dns/read-zone');
   expect(text).not.toContain('API does not answer');
 });

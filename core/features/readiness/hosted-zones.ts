@@ -2,10 +2,12 @@ import * as v from 'valibot';
 import { type RecordSetSummary, ROUTE_53_REGION as region, summarizeRecordSet } from '../../aws/record-sets.ts';
 import { listFurtherEntrances } from '../../base/config/entrances.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
+import { listForeignZones } from '../../base/config/zone-roles.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { normalizeHostName } from '../../base/host-names.ts';
 import { type CheckContext, ignoreAbsent, type ReadAws, ReadError, toIsolatedReader } from '../../checks/check.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
+import { ignoreZoneRoleFailure } from '../../checks/zone-reader.ts';
 import { RecordSetsPage } from '../../traffic/read-records.ts';
 
 const ZoneSchema = v.object({
@@ -84,8 +86,23 @@ export async function readHostedZones(
     );
     if (zone !== undefined) zones.push(zone);
   }
-  const unreadIds = listed.flatMap(({ Id }) => (zones.some(({ id }) => id === Id) ? [] : Id));
+  const foreignIds = listForeignZones(app.traffic).map(({ hostedZoneId }) => hostedZoneId);
+  for (const Id of foreignIds) {
+    // The check of the record sets reports a role that fails.
+    const zone = await ignoreZoneRoleFailure(ignoreAbsent(readForeignZone(read, Id, MAX_CALLS / foreignIds.length)));
+    if (zone !== undefined) zones.push(zone);
+  }
+  const unreadIds = [...listed.map(({ Id }) => Id), ...foreignIds].flatMap((Id) =>
+    zones.some(({ id }) => id === Id) ? [] : Id,
+  );
   return { zones, isComplete: unreadIds.length === 0, unreadIds };
+}
+
+/** Reads a zone of another account, which has a rate limit of its own. Returns undefined if it has over `maxPages` pages. */
+async function readForeignZone(read: ReadAws, Id: string, maxPages: number): Promise<HostedZone | undefined> {
+  const schema = v.object({ HostedZone: ZoneSchema });
+  const { HostedZone: zone } = await read({ action: 'route53:GetHostedZone', region, input: { Id }, schema });
+  return countPages(zone) > maxPages ? undefined : readZone(read, zone);
 }
 
 /** Reads a zone's VPCs and address records. Returns undefined if the zone needs more than `MAX_CALLS` calls to list. */

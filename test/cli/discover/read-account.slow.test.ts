@@ -63,7 +63,8 @@ test.each(
     .map((file) => file.replace('.yaml', ''))
     .filter((name) => name !== 'two-databases'),
 )('discover drafts a configuration that matches the example %s from its account', async (example) => {
-  const { config } = await openAccount(readExample(example));
+  // Discovery reads only the zones of its own account.
+  const { config } = await openAccount(readExample(example, (text) => text.replace(/ +zoneRole:.*\n/, '')));
   for (const [name, app] of Object.entries(config.applications)) {
     const { apps, open, failedReads } = await discover(app);
     expect(failedReads).toEqual([]);

@@ -12,6 +12,7 @@ const ROLE = 'arn:aws:iam::444455556666:role/read-zone';
 function parseChanged(change: Change) {
   const file = parse(readFileSync('examples/configs/names.yaml', 'utf8'));
   file.account = '111122223333';
+  file.applications.store.traffic.entrances[0].hostedZoneId = undefined;
   change(file.applications.store, file);
   return parseConfig(stringify(file, { aliasDuplicateObjects: false }));
 }
@@ -65,22 +66,22 @@ const NAME_SWITCH = {
 };
 
 test.each<[string, Change, RegExp]>([
-  ['a role’s name', inEntrance(0, { zoneRole: 'read-zone' }), /zoneRole: .*a role's ARN/],
-  ['a wildcard', inEntrance(0, { zoneRole: `${ROLE}*` }), /zoneRole: .*a role's ARN/],
-  ['a user', inEntrance(0, { zoneRole: ROLE.replace(':role', ':user') }), /zoneRole: .*a role's ARN/],
-  ['another partition', inEntrance(0, { zoneRole: ROLE.replace('aws', 'aws-cn') }), /zoneRole: .*another partition/],
-  ['the own account', inEntrance(0, { zoneRole: 'arn:aws:iam::111122223333:role/a' }), /zoneRole: remove it/],
-  ['a role without a zone', inEntrance(1, { zoneRole: ROLE }), /zoneRole: add the hostedZoneId/],
+  ['a role’s name', inEntrance(1, { zoneRole: 'read-zone' }), /zoneRole: .*a role's ARN/],
+  ['a wildcard', inEntrance(1, { zoneRole: `${ROLE}*` }), /zoneRole: .*a role's ARN/],
+  ['a user', inEntrance(1, { zoneRole: ROLE.replace(':role', ':user') }), /zoneRole: .*a role's ARN/],
+  ['another partition', inEntrance(1, { zoneRole: ROLE.replace('aws', 'aws-cn') }), /zoneRole: .*another partition/],
+  ['the own account', inEntrance(1, { zoneRole: 'arn:aws:iam::111122223333:role/a' }), /zoneRole: remove it/],
+  ['a role without a zone', inEntrance(0, { zoneRole: ROLE }), /zoneRole: add the hostedZoneId/],
   [
     'the main zone’s role in an entrance',
-    inEntrance(1, { hostedZoneId: 'Z0EXAMPLECOM', zoneRole: ROLE }),
+    inEntrance(0, { hostedZoneId: 'Z0EXAMPLECOM', zoneRole: ROLE }),
     /write it as traffic.zoneRole/,
   ],
   ['two roles for one zone', addWiki({ zoneRole: `${ROLE}-2` }), /wiki.traffic.zoneRole: make it the same as/],
   ['a foreign zone without its role', addWiki({}), /wiki.traffic.hostedZoneId: add `zoneRole: arn/],
   [
     'an entrance’s zone in two accounts',
-    (...args) => [addWiki({}, '222233334444'), inEntrance(0, { zoneRole: undefined })].map((change) => change(...args)),
+    (...args) => [addWiki({}, '222233334444'), inEntrance(1, { zoneRole: undefined })].map((change) => change(...args)),
     /lives in another.*names.md#a-zone/,
   ],
   ['the strategy record', byRecord, /zoneRole: use the strategy stop, or a delegated subzone/],
@@ -107,8 +108,8 @@ test('an entrance inherits the role only together with the zone', () => {
   const result = parseChanged((store) => {
     store.drill.record = undefined;
     store.traffic.zoneRole = ROLE;
-    store.traffic.entrances[0].zoneRole = undefined;
+    store.traffic.entrances[1].zoneRole = undefined;
   });
   const { traffic } = (result.ok && result.value.config.applications['store']) || expect.unreachable();
-  expect(splitByEntrance(requireZone(traffic)).map(({ zoneRole }) => zoneRole)).toEqual([ROLE, undefined, ROLE]);
+  expect(splitByEntrance(requireZone(traffic)).map(({ zoneRole }) => zoneRole)).toEqual([ROLE, ROLE, undefined]);
 });
