@@ -1,22 +1,15 @@
-import { isLoadBalancerName } from '../aws/alias.ts';
+import { normalizeHostName } from '../aws/alias.ts';
 import { listFurtherEntrances } from '../base/config/entrances.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 
 interface BalancedService {
   readonly name: string;
-  /** The load balancers of its target group in the move's target region. */
-  readonly balancerArns: readonly string[];
+  /** The host names of its target group's load balancers in the move's target region. */
+  readonly balancerHosts: readonly string[];
 }
 
-/** A load balancer's host name begins with `[internal-]NAME-ID`, and its ARN ends with `NAME/ID`. */
-function isBehind({ balancerArns }: BalancedService, target: string): boolean {
-  const [label = ''] = target
-    .toLowerCase()
-    .replace(/^internal-/, '')
-    .split('.');
-  const name = label.replace(/-[^-]+$/, '');
-  return isLoadBalancerName(target) && balancerArns.some((arn) => arn.toLowerCase().split('/').at(-2) === name);
-}
+const isBehind = ({ balancerHosts }: BalancedService, target: string): boolean =>
+  balancerHosts.map(normalizeHostName).includes(normalizeHostName(target));
 
 /**
  * Returns the services that serve only further entrances. A service without a load balancer counts only if such an
@@ -30,7 +23,7 @@ export function listEntranceServices(traffic: TrafficConfig, services: readonly 
   return services
     .filter((service) => !isBehind(service, traffic.standby.target))
     .filter((service) =>
-      targets.some((target) => (service.balancerArns.length === 0 ? !hasService(target) : isBehind(service, target))),
+      targets.some((target) => (service.balancerHosts.length === 0 ? !hasService(target) : isBehind(service, target))),
     )
     .map(({ name }) => name);
 }

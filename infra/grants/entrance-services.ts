@@ -16,7 +16,7 @@ const WAITS_BY_FUNCTION: Readonly<Record<string, (app: ApplicationConfig) => boo
 export const allowReadEntranceServices = (name: string, deployment: DeploymentTarget): readonly Grant[] =>
   grantReadOnAllResources(
     'SeeEntranceServices',
-    ['elasticloadbalancing:DescribeTargetGroups'],
+    ['elasticloadbalancing:DescribeLoadBalancers', 'elasticloadbalancing:DescribeTargetGroups'],
     listApplications(deployment).some(
       (app) =>
         WAITS_BY_FUNCTION[name]?.(app) &&

@@ -1,4 +1,5 @@
 import {
+  DescribeLoadBalancersCommand,
   DescribeTargetGroupAttributesCommand,
   DescribeTargetGroupsCommand,
   DescribeTargetHealthCommand,
@@ -85,8 +86,8 @@ export async function readBalancerTargetStates(
   );
 }
 
-/** Returns the load balancers that use a target group. */
-export async function readBalancerArns(
+/** Returns the host names of the load balancers that use a target group. */
+export async function readBalancerHosts(
   region: string,
   options: ClientOptions,
   groupArn: string,
@@ -94,7 +95,12 @@ export async function readBalancerArns(
   const { TargetGroups = [] } = await readJoinedPages((cursor) =>
     getElbClient(region, options).send(new DescribeTargetGroupsCommand({ TargetGroupArns: [groupArn], ...cursor })),
   );
-  return TargetGroups.flatMap(({ LoadBalancerArns = [] }) => LoadBalancerArns);
+  const LoadBalancerArns = TargetGroups.flatMap((group) => group.LoadBalancerArns ?? []);
+  if (LoadBalancerArns.length === 0) return [];
+  const { LoadBalancers = [] } = await readJoinedPages((cursor) =>
+    getElbClient(region, options).send(new DescribeLoadBalancersCommand({ LoadBalancerArns, ...cursor })),
+  );
+  return LoadBalancers.flatMap(({ DNSName }) => DNSName ?? []);
 }
 
 /** Returns for how long a target of the group keeps running after it was told to stop. */

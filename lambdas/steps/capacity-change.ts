@@ -14,6 +14,8 @@ import type { StepChange } from '../engine/runner/step.ts';
 
 /** Sets one service's capacity in one region to absolute numbers. Used by `prewarm`, `scale-out`, `fence` and `close`. */
 export interface CapacityAction {
+  /** True if a refusal must not pause the step, because the service is that of a further entrance. */
+  readonly mayFail?: true;
   readonly service: string;
   readonly capacity: Capacity;
 }

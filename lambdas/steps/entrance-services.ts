@@ -1,7 +1,7 @@
 import { listFurtherEntrances } from '../../core/base/config/entrances.ts';
 import { isRescueMove } from '../../core/engine/entrances.ts';
 import { listEntranceServices } from '../../core/plan/entrance-services.ts';
-import { readBalancerArns } from '../aws/targets.ts';
+import { readBalancerHosts } from '../aws/targets.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY, withShortTimeout } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
@@ -39,10 +39,10 @@ async function observeEntranceServices(app: StepContext['app']): Promise<readonl
   const services = await Promise.all(
     app.services.map(async ({ name, standby: { targetGroupArn } }) => {
       if (targetGroupArn === undefined) return [];
-      const result = await tryCall(readBalancerArns(app.standby, options, targetGroupArn));
-      if (result.ok) return { name, balancerArns: result.value };
+      const result = await tryCall(readBalancerHosts(app.standby, options, targetGroupArn));
+      if (result.ok) return { name, balancerHosts: result.value };
       const isDeleted = result.failure.kind === 'refused' && result.failure.code.startsWith('TargetGroupNotFound');
-      return isDeleted ? { name, balancerArns: [] } : [];
+      return isDeleted ? { name, balancerHosts: [] } : [];
     }),
   );
   return listEntranceServices(app.traffic, services.flat());

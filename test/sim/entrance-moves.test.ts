@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { withMainEntranceOnly } from '../../core/base/config/entrances.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { measureDowntime_s, writeThrough } from '../../sandbox/rehearsal/entrances.ts';
+import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
-import { approve, waitForEndOrQuestion } from './exits/steps.ts';
+import { getComputeKind } from '../../sandbox/world/kinds/compute.ts';
+import { approve, approveEach, waitForEndOrQuestion } from './exits/steps.ts';
 import { buildShape, type Word } from './stories/shape.ts';
 import { type Story, tellStory } from './stories/story.ts';
 
@@ -87,10 +90,27 @@ describe('in a lost region', () => {
       await story.people.attend('approve', 20);
       expect(story.readSlack(skipped_ms)).toContain('Some users are not served.');
       expect(story.readSlack(skipped_ms)).toContain(`make api.example.org work in ${STANDBY}.`);
+      await story.wait(4);
       expect(await story.look('status shop')).toContain('Not watched: the health of api.example.org.');
-      expect(story.readSlack()).not.toMatch(/Users are served|serves users from/);
+      expect(story.readSlack()).not.toMatch(/Users are served|serves users from|\*shop is healthy/);
     }),
   );
+
+  test('neither the main name nor a later wave waits for an entrance whose tasks do not start', () =>
+    play(withEntrances(1)(buildShape(['replica', 'ecs', 'arc', 'cold'], ['no-db', 'ecs', 'record'])), async (story) => {
+      for (const service of story.app.config.services.filter(({ name }) => name === 'api'))
+        getComputeKind(service).setStartFailure(story.app, service, 'standby', 'Capacity is unavailable.');
+      story.setHomeServes(false);
+      await story.wait(1);
+      await story.ask('promote all');
+      await story.ask('approve all', { account: 'U0BO' });
+      await story.wait(15);
+      expect(readEntrances(story)).toEqual([STANDBY, 'down']);
+      expect(story.world.applications.map((app) => story.readUsers(app).join())).toEqual([
+        expect.stringMatching(/^us-west-2 ok/),
+        expect.stringMatching(/^us-west-2 ok/),
+      ]);
+    }));
 
   test('an armed promote starts although a further name has no pair', () =>
     play(buildShop(1, 'record', 'armed'), async (story) => {
@@ -117,3 +137,40 @@ test('a planned move waits for an entrance that fails in the standby, and a fail
     expect((await story.run('failback shop'))?.ended?.outcome).toBe('succeeded');
     expect(readEntrances(story)).toEqual([HOME, HOME, HOME]);
   }));
+
+test('each entrance returns to its own target if Aurora cancels the move after early traffic', () =>
+  play(buildShop(2, 'record'), async (story) => {
+    await story.begin('Aurora cancels a switchover', {
+      hinders: ['database'],
+      begin: ({ app: { services } }) => {
+        services.rds.faults.turnOn('failover-cancelled', { kinds: ['switchover'], after_ms: 40_000 });
+        return () => services.rds.faults.turnOff('failover-cancelled');
+      },
+    });
+    await promote(story);
+    const open = story.findOpenOperation();
+    if (open !== undefined) await story.people.abort(open);
+    await story.wait(5);
+    expect(story.listOperations().at(-1)?.steps.get('early-traffic')?.acts).toHaveLength(3);
+    expect(readEntrances(story)).toEqual([HOME, HOME, HOME]);
+  }));
+
+test('a failback asks before it leaves behind an entrance that was removed while away', async () => {
+  const redeploys = (config: Config): Config => changeShop(config, withMainEntranceOnly);
+  const tell = async (story: Story): Promise<void> => {
+    await promote(story);
+    await story.begin('muster.yaml loses an entrance', {
+      begin: async ({ world }) => {
+        await world.updates.deploy();
+        return () => undefined;
+      },
+    });
+    await story.wait(2);
+    await story.ask('failback shop');
+    await approveEach(story, 0, 20);
+    expect(story.findOpenOperation()?.steps.get('preflight')?.pause?.why).toContain(
+      `Muster moved api.example.org to ${STANDBY}`,
+    );
+  };
+  expect(await tellStory(buildShop(1, 'record'), tell, { redeploys })).toEqual([]);
+});

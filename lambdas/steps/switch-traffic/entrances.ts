@@ -90,7 +90,7 @@ export function decideWithEntrances(
     return triedAt === undefined || secondsSince(triedAt, now_ms) < MAX_TRYING_S;
   };
   if (changes.some((change) => main.do === 'wait' || !isPromote || isWorthTrying(change)))
-    return { do: 'change', changes: changes.map(toChange), canStall: true };
+    return { do: 'change', changes: changes.map(toChange), ...(!isPromote && { canStall: true }) };
   if (main.do === 'wait') return main;
   const problems = left.map(
     ({ entrance, problem = 'Route 53 has not taken the change' }) => `Muster could not move ${entrance} (${problem})`,

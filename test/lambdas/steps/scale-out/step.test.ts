@@ -64,6 +64,12 @@ describe('scale-out', () => {
       expect(decide(scaleOut, [webUp, marked])).toMatchObject({ do: 'done', detail: naming('orders') });
     }
   });
+  test('gives up setting the count of a further entrance’s service after some seconds', () => {
+    const marked = { ...orders({ min: 0, desired: 0 }), isOfFurtherEntrance: true };
+    const tried = decide(scaleOut, [webUp, marked]);
+    expect(tried).toMatchObject({ changes: [{ action: { mayFail: true } }] });
+    expect(decide(scaleOut, [webUp, marked], { events: remembered('scale-out', tried, 100) }, 111).do).toBe('done');
+  });
   test('scales the other services while one service cannot be read', () => {
     expect(actsIn(decide(scaleOut, [unknown('silent'), orders()]))).toHaveLength(1);
     expect(decide(scaleOut, [unknown('silent'), ordersUp])).toEqual({
