@@ -33,7 +33,9 @@ interface DatabaseKind<S = Site> {
   findWriter(site: S): string | undefined;
   /** Returns every region whose database takes writes. */
   listWriters(site: S): readonly string[];
-  findLastWriterChange(site: S): { readonly how: string; readonly at_ms: number } | undefined;
+  findLastWriterChange(
+    site: S,
+  ): { readonly how: string; readonly at_ms: number; readonly replicatedUntil_ms: number } | undefined;
   /** Returns the writes that one side's database has, or undefined without a database. */
   listKeptRows(site: S, side: Side): ReturnType<Rds['rowsOf']>;
   isWriterMoving(site: S, world: Surroundings): boolean;
