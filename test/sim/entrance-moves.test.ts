@@ -38,11 +38,16 @@ async function loseHomeAndPromote(story: Story): Promise<void> {
 
 const readOutcome = (story: Story): string | undefined => story.listOperations().at(-1)?.ended?.outcome;
 
-test.each(['record', 'stop'] as const)(
+// A replica has no early traffic, so its users wait for each call to Route 53.
+test.each([
+  ['record', 'replica'],
+  ['stop', 'aurora-cluster'],
+] as const)(
   'five further entrances keep the main name down at most 5 percent longer: %s',
-  async (strategy) => {
+  async (strategy, database) => {
+    const alone = buildShape([database, 'ecs', strategy]);
     const downtimes_s: number[] = [];
-    for (const config of [buildShape(['aurora-cluster', 'ecs', strategy]), buildShop(5, strategy)])
+    for (const config of [alone, withEntrances(5)(alone)])
       await play(config, async (story) => {
         await loseHomeAndPromote(story);
         expect(readOutcome(story)).toBe('succeeded');

@@ -14,7 +14,7 @@ import { getUserMove, recordRoute53Acceptance } from './move.ts';
 const MAX_TRYING_S = 10;
 
 /** Returns the further entrances that move by a change of their own. With a flag or a routing control, there are none. */
-export const listRewrittenEntrances = ({ app }: Pick<StepContext, 'app'>): readonly EntranceApp[] =>
+const listRewrittenEntrances = ({ app }: Pick<StepContext, 'app'>): readonly EntranceApp[] =>
   listEntranceApps(app).filter(({ traffic }) => getTrafficRules(traffic).rewrittenNames.length > 0);
 
 const isSettled = ({ change, problem }: EntranceRecords): boolean => change === undefined && problem === undefined;
