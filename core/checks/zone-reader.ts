@@ -20,6 +20,11 @@ export const ignoreZoneRoleFailure = <T>(pendingRead: Promise<T>): Promise<T | u
     throw error;
   });
 
+const accountReaders = new WeakMap<ReadAws, ReadAws>();
+
+/** Returns the reader that the applications of an account share. Results that they all need are cached by it. */
+export const getAccountReader = (read: ReadAws): ReadAws => accountReaders.get(read) ?? read;
+
 /** Returns an application's reader, which reads the hosted zones and health checks of other accounts through their roles. */
 export function withZoneRoles(
   { app, fleet, read }: Pick<CheckContext, 'app' | 'fleet' | 'read'>,
@@ -27,7 +32,7 @@ export function withZoneRoles(
 ): ReadAws {
   // Some checks also read the records of the account's other applications.
   const neighbours = [app, ...Object.values(fleet).filter(({ account }) => account?.id === app.account?.id)];
-  return (request) => {
+  const readWithRoles: ReadAws = (request) => {
     const { action, input } = request;
     if (!action.startsWith('route53:')) return read(request);
     const { HealthCheckId, Id, HostedZoneId = Id } = input;
@@ -38,6 +43,8 @@ export function withZoneRoles(
     if (zoneRole !== undefined) return getRoleReader(zoneRole)(request);
     return read(request).catch((error: unknown) => Promise.reject(suggestZoneRole(error, app, zoneId)));
   };
+  accountReaders.set(readWithRoles, read);
+  return readWithRoles;
 }
 
 /** A record set may use a health check of any account, and only that account can read it. */

@@ -1,5 +1,5 @@
 # One application that writes to two Aurora global clusters. Always move both: /dr promote all
-# Try it: npx --no-install muster rehearse --config two-databases.yaml
+# Try it: npx --no-install muster rehearse --config two-databases.yaml --group all
 version: 1
 slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
 people:

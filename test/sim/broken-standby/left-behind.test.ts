@@ -1,3 +1,4 @@
+import { parse } from 'valibot';
 import { expect, test } from 'vitest';
 import { type CheckContext, ReadError, type ReadRequest } from '../../../core/checks/check.ts';
 import { runCheck } from '../../../core/checks/run.ts';
@@ -47,6 +48,15 @@ test('the finding ends once the name is an entrance', () =>
       passed: ['entrances'],
       findings: [],
     });
+  }));
+
+test('a stranded name is found in a zone that only its role can read', () =>
+  checkAccount(STRANDED, async (context) => {
+    const traffic = { ...context.app.traffic, hostedZoneId: 'ZORG', zoneRole: 'arn:aws:iam::444455556666:role/read' };
+    const read: CheckContext['read'] = async (request) =>
+      request.action === 'route53:ListHostedZones' ? parse(request.schema, { HostedZones: [] }) : context.read(request);
+    const { findings } = await check({ ...context, app: { ...context.app, traffic }, read });
+    expect(findings).toMatchObject([{ verdict: 'fail', id: 'stays ZORG api.example.org' }]);
   }));
 
 test('a name for each customer gives ten findings, and the plan counts all', async () => {
