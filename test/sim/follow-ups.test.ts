@@ -67,7 +67,7 @@ test('the to-do items of a promote and its failback stay in the status until dis
     'there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
   );
   const deadline =
-    /^\*By .* UTC:\* to list lost rows, restore a temporary database copy\. Production is untouched\. See Details\.$/m;
+    /^\*By .* UTC:\* to list lost rows, restore a temporary database copy\. Production stays untouched\. See Details\.$/m;
   expect(read['promote']).toMatch(deadline);
   expect(read['promote']?.split(/\s+/).length).toBeLessThanOrEqual(90);
   expect(read['details']).toMatch(/aws ecs update-service.*infrastructure code.*muster-rescue-\*.*In AWS’s console/s);

@@ -81,7 +81,7 @@ test('after a forced move the short status has four lines: the users, home, the 
   expect(said(away({})).split('\n')).toEqual([
     '*shop serves users from us-west-2,* its standby, since 23:20 UTC.',
     'us-east-1 does not answer.',
-    '*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production is untouched. See Details.',
+    '*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production stays untouched. See Details.',
     '*Until the failback:* do not use us-east-1, and do not apply your infrastructure code.',
   ]);
 });

@@ -247,7 +247,7 @@ describe('the final message', () => {
       '<@U0ANA> <@U0BO> *shop serves users from us-west-2.*',
       '*Downtime:* at least 6 min 12 s.',
       '*Writes lost:* *unknown*, not measured.',
-      '*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production is untouched. See Details.',
+      '*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production stays untouched. See Details.',
       '*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
       'Nothing else is needed now.',
       '[Details] [Report] [Add a finding ...]',
@@ -259,7 +259,7 @@ describe('the final message', () => {
     const message = renderNotificationReply(streams.operation(), config, streams.now);
     expect(message.text).toMatch(/^DONE: .* shop serves users from us-west-2\. By .* Nothing else is needed now\.$/);
     expect(readable(message)).toBe(
-      '<@U0ANA> <@U0BO> *shop serves users from us-west-2.*\n*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production is untouched. See Details.\nNothing else is needed now.\n[Details]',
+      '<@U0ANA> <@U0BO> *shop serves users from us-west-2.*\n*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production stays untouched. See Details.\nNothing else is needed now.\n[Details]',
     );
     expect(thread(streams).lines.join('\n')).not.toMatch(/succeeded|serves users/);
   });
