@@ -161,6 +161,15 @@ describe('settings that prevent a simulated move', () => {
     expect(result).toMatchObject({ outcome: 'refused', prevented: [{ key: 'applications.till.traffic.names.0' }] });
   });
 
+  test('a simulation names the entrance that lies outside its hosted zone', async () => {
+    const [home, standby] = [TILL.home, TILL.standby].map((region) => ({
+      target: `api-1.${region}.elb.amazonaws.com`,
+    }));
+    const entrances = [{ record: 'api.example.net', home, standby }];
+    const { result } = await play(fileOf({ ...TILL, traffic: { ...TILL.traffic, entrances } }), 'planned');
+    expect(result.prevented).toMatchObject([{ key: 'applications.till.traffic.entrances.0' }]);
+  });
+
   test.each([
     ['people', {}, { people: 5 }],
     // Who is no approver asks, so that all five can approve.
