@@ -5,7 +5,7 @@ import { findZoneRole, listHealthCheckRoles, ZONE_ROLE_GUIDE } from '../base/con
 import { type CheckContext, ignoreAbsent, isReadError, type ReadAws, ReadError, type ReadRequest } from './check.ts';
 
 /** Returns the reader that calls AWS with a session of a zone's role. */
-export type GetRoleReader = (zoneRole: string) => ReadAws;
+type GetRoleReader = (zoneRole: string) => ReadAws;
 
 /** Returns the id of a read that failed through a zone's role. `place` is the region or the service that failed. */
 export const formatZoneRoleId = (zoneRole: string, place: string): string => `zone-role@${place} ${zoneRole}`;

@@ -133,9 +133,7 @@ function listRoute53Failures(facts: Case): readonly string[] {
   if (!needs.some(({ api }) => api === 'route-53') || !isFailure(recordSets) || haveAllUsersMoved(facts)) return [];
   // A promote never needs the zone's role. A failback has no other evidence that Route 53's API works.
   if (lacksZoneRole(recordSets))
-    return facts.to === facts.app.home
-      ? [`Muster cannot tell whether users would follow the move. ${recordSets.why}`]
-      : [];
+    return facts.to === facts.app.home ? [`DNS was not checked, because ${recordSets.why}`] : [];
   const scriptNote = earlier?.wasForcedHome ? '. After force-home.sh, only that API lets users leave home' : '';
   return [`Users could not follow the move: the Route 53 API does not answer (${recordSets.why})${scriptNote}`];
 }

@@ -42,7 +42,7 @@ test('doctor and audit say "not checked" if the caller may not assume the role',
   const what = `the zone of ${ZONE_ROLE} was not checked, because you may not assume that role`;
   expect((await runDoctor(cli.config)).filter(({ status }) => status !== 'ok')).toMatchObject([
     { status: 'skipped', what },
-    { status: 'skipped', what: expect.stringContaining('not checked: the names in some hosted zones') },
+    { status: 'skipped', what: expect.stringContaining('the names in some hosted zones') },
   ]);
   expect(await listAuditFindings()).toEqual([`unknown: ${what}`]);
 });

@@ -60,8 +60,16 @@ const NAMED: readonly Named[] = [
   ['switches.1.function.set', 'routes-set', `arn:aws:lambda:${STANDBY}:${ACCOUNT}:function:routes-set`],
 ];
 
-/** The keys of strategies that exclude `stop`: an example file, what changes in its `traffic`, and the keys. */
+/** The keys that the main example lacks: an example file, what changes in its `traffic`, and the keys. */
 const OTHER_STRATEGIES: readonly (readonly [file: string, traffic: object, rows: readonly Named[]])[] = [
+  [
+    'names.yaml',
+    {},
+    [
+      ['traffic.entrances.1.hostedZoneId', 'Z0EXAMPLEORG', 'arn:aws:route53:::hostedzone/Z0EXAMPLEORG'],
+      ['traffic.entrances.1.home.zoneId', 'Z32O12XQLNTSW2', 'arn:aws:route53:::hostedzone/Z32O12XQLNTSW2'],
+    ],
+  ],
   ['both.yaml', {}, [['traffic.standbyCheckId', UUID, `arn:aws:route53:::healthcheck/${UUID}`]]],
   [
     'accelerator.yaml',

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { NO_ZONE_ROLE_CODE } from '../../../core/base/config/zone-roles.ts';
 import type { Need } from '../../../core/base/need.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { assessMove, type Evidence } from '../../../core/plan/assess-move.ts';
@@ -217,4 +218,17 @@ describe('a switch driver', () => {
   ])('the switch driver response %j raises %i objections immediately', (observed, count) => {
     expect(listSentences({ switches: { uploads: { ...observed, at } } }, {})).toHaveLength(count);
   });
+});
+
+test('a refused zone role objects only to a move home, and is not taken for an outage of Route 53', () => {
+  const evidence = {
+    placement: placementOf({ dns: [HOME, STANDBY] }),
+    recordSets: unknown('Muster may not assume it', NO_ZONE_ROLE_CODE),
+  };
+  const listSentences = (from: string, to: string) =>
+    assessMove(shop(), { from, to, needs: [{ api: 'route-53', region: HOME }] }, evidence).objections.map(
+      ({ says }) => says,
+    );
+  expect(listSentences(HOME, STANDBY)).toEqual([]);
+  expect(listSentences(STANDBY, HOME)).toEqual(['DNS was not checked, because Muster may not assume it']);
 });
