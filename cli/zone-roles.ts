@@ -4,7 +4,7 @@ import { ROUTE_53_REGION } from '../core/aws/record-sets.ts';
 import { ZONE_SESSION_POLICY } from '../core/base/config/zone-roles.ts';
 import type { CheckContext, ReadAws } from '../core/checks/check.ts';
 import { withZoneRoles } from '../core/checks/zone-reader.ts';
-import { ZoneRoleError } from '../lambdas/base/zone-role-error.ts';
+import { throwIfStsInactive, ZoneRoleError } from '../lambdas/base/zone-role-error.ts';
 import { createSdkReader } from '../lambdas/checks/sdk-reader.ts';
 import { createZoneRoleReader } from '../lambdas/checks/zone-role-reader.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
@@ -29,6 +29,7 @@ async function assumeZoneRole(RoleArn: string, region: string): Promise<AwsCrede
       expiration: Expiration,
     };
   } catch (error) {
+    throwIfStsInactive(error, RoleArn, region);
     const { isDenied, text } = describeAwsError(error);
     const what = `the zone of ${RoleArn} was not checked, because`;
     if (!isDenied) throw new ZoneRoleError('silent', `${what} STS in ${region} failed (${text})`, 'try again', error);

@@ -4,7 +4,7 @@ import { type Credentials, getCachedCredentials } from './account-credentials.ts
 import { type ClientOptions, createClientConfig, type RetryPolicy } from './clients.ts';
 import { readEnvironment } from './environment.ts';
 import { isAccessDenied } from './errors.ts';
-import { ZoneRoleError } from './zone-role-error.ts';
+import { throwIfStsInactive, ZoneRoleError } from './zone-role-error.ts';
 
 /** No move needs a zone's role, so a silent STS must cost it little time. */
 const STS_RETRY: RetryPolicy = { timeout_ms: 2_000, attempts: 2, isBestEffort: true };
@@ -28,6 +28,7 @@ async function getZoneCredentials(zoneRole: string, timeout_ms: number): Promise
   try {
     return await getCachedCredentials(zoneRole, assumeRole, timeout_ms);
   } catch (error) {
+    throwIfStsInactive(error, zoneRole, region);
     if (!isAccessDenied(error))
       throw new ZoneRoleError('silent', `STS in ${region} gives no session of ${zoneRole}`, 'try again later', error);
     const fix = `let it trust account ${stateMachineArnPrefix.split(':')[4]}`;
