@@ -30,6 +30,10 @@ function check(value: string, fleet: Record<string, ApplicationConfig> = { till:
       if (INSTANCES[id] === undefined) throw gone(id);
       return { DBInstances: [INSTANCES[id]] };
     },
+    'rds:DescribeDBProxyEndpoints': ({ input }) => {
+      const TargetRole = input['DBProxyEndpointName'] === 'reader' ? 'READ_ONLY' : 'READ_WRITE';
+      return { DBProxyEndpoints: [{ Status: 'available', DBProxyName: 'other', TargetRole }] };
+    },
     'rds:DescribeDBProxyTargets': ({ input }) => ({
       Targets: [
         { Type: 'RDS_INSTANCE', RdsResourceId: 'member' },
@@ -48,7 +52,7 @@ test.each([
   `till-1.${END}`,
   `copy.${END}`,
   `pool.proxy-${END}`,
-  `other.endpoint.proxy-${END}`,
+  `reader.endpoint.proxy-${END}`,
   `ledger.cluster-ro-${END}`,
   `reports.cluster-custom-${END}`,
   `till-$(STAGE)b.cluster-${END}`,
@@ -66,6 +70,8 @@ test.each([
   [`ledger-1.${END}`, 'ledger'],
   [`single.${END}`, 'single'],
   [`other.proxy-${END}`, 'ledger'],
+  [`second-vpc.endpoint.proxy-${END}`, 'ledger'],
+  ['notes-111122223333.eu-central-1.docdb-elastic.amazonaws.com', 'notes'],
   [`mongodb://notes.cluster-${END.replace('rds', 'docdb')}:27017`, 'notes'],
 ])('%s is the other database %s', async (value, name) => {
   expect(await listLeft(value)).toEqual([{ part: 'database', name }]);
