@@ -66,7 +66,7 @@ export async function readAccount(
   const records: AliasOrCname[] = [];
   const testNamesByZoneId = new Map<string, Pick<Zone, 'testRecordNames'>>();
   let areRecordsComplete = zones.isComplete;
-  // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
+  // One zone after the other: Route 53 takes ten requests a second from an account (Developer Guide, "Throttling").
   for (const zone of zones.items) {
     const recordSets = await reader.list(
       'global',
