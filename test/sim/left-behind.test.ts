@@ -87,6 +87,8 @@ test('one approval moves two databases out of a lost region, and each view names
     expect(view).toContain('Check that store can write to the database notes. Muster did not move it.');
     expect(view).not.toMatch(/Nothing else is needed|Check that ledger runs/);
   }
+  // Readiness runs by itself after a move, and Lambda refuses a second run meanwhile.
+  await pass(300);
   setDatabases();
   await checkReadiness();
   expect(await ask('status')).toContain('Its promote did not move api.example.org.');
