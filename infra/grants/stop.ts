@@ -1,7 +1,10 @@
 import { SPARE_FLAG_KEY } from '../../core/aws/flag-path.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
+import type { DeploymentTarget } from '../deployment-target.ts';
 import { buildGlobalArn } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, markReadOnly, unique } from './grant.ts';
+import { allowWriteLogs } from './muster-resources.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 type StopConfigs = readonly StopTraffic[];
@@ -68,12 +71,12 @@ export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
  * The rights to check whether the S3 flag object exists. HeadObject needs permission to read the object, and reports a
  * missing object only to a caller that may list the bucket.
  */
-export const allowReadFlag = ({ bucket, key }: { readonly bucket: string; readonly key: string }): readonly Grant[] => [
+const allowReadFlag = ({ bucket, key }: { readonly bucket: string; readonly key: string }): readonly Grant[] => [
   { sid: 'Flag', actions: ['s3:GetObject'], isReadOnly: true, resources: [buildGlobalArn('s3', `${bucket}/${key}`)] },
   { sid: 'FlagAbsent', actions: ['s3:ListBucket'], isReadOnly: true, resources: [buildGlobalArn('s3', bucket)] },
 ];
 
-export const allowAwaitHealthChecks = (): readonly Grant[] => [
+const allowAwaitHealthChecks = (): readonly Grant[] => [
   {
     sid: 'AwaitHealthChecks',
     actions: ['route53:GetHealthCheck', 'route53:GetHealthCheckStatus'],
@@ -82,3 +85,15 @@ export const allowAwaitHealthChecks = (): readonly Grant[] => [
     wildcardReason: 'the same deployment creates the health check, and a change of the role would take effect too late',
   },
 ];
+
+/** The flag endpoint may read one flag object, and list its bucket to see that the flag is missing. */
+export function getFlagEndpointGrants(
+  deployment: DeploymentTarget,
+  name: string,
+  flag: { bucket: string; key: string },
+): readonly Grant[] {
+  return [...allowWriteLogs(deployment, name), ...allowReadFlag(flag)];
+}
+
+export const getAwaitHealthCheckGrants = (deployment: DeploymentTarget): readonly Grant[] =>
+  allowWriteLogs(deployment, AWAIT_HEALTH_CHECK_FUNCTION.name).concat(allowAwaitHealthChecks());

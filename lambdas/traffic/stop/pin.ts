@@ -13,7 +13,7 @@ type AppAccount = Pick<ApplicationConfig, 'account'>;
 
 /** A short, best-effort timeout, because Route 53's control plane is in us-east-1, which may be the lost region. */
 const ROUTE53_TIMEOUT_MS = 3_000;
-export const createRoute53Client = (app: AppAccount, timeout_ms: number): Route53Client =>
+const createRoute53Client = (app: AppAccount, timeout_ms: number): Route53Client =>
   new Route53Client(createClientConfig('us-east-1', getBestEffortOptions(app, timeout_ms)));
 
 /**
