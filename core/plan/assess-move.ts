@@ -1,4 +1,5 @@
 import { mayShareUsers, type RecordSetSummary } from '../aws/record-sets.ts';
+import { withMainEntranceOnly } from '../base/config/entrances.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { lacksZoneRole } from '../base/config/zone-roles.ts';
 import type { Need, RegionNeed } from '../base/need.ts';
@@ -8,6 +9,7 @@ import type { Assessment, EarlierEvidence, Objection } from './assessment.ts';
 import { doChecksPass, doChecksPassMore, formatChecks, sumChecks } from './checks.ts';
 import { isClosed, isTargetHealth } from './closed.ts';
 import { countTargetChecks, countUserChecks, isTargetSilent } from './count-checks.ts';
+import { getMainDns } from './main-dns.ts';
 import {
   findWriteDoubt,
   getApplicationAnswer,
@@ -128,9 +130,21 @@ function findTargetFailure(facts: Case): string | undefined {
   return `The application fails in ${to}: ${ok === 0 && !isTargetHealth(answer) ? `${formatChecks(target.value)} (${detail})` : detail}${usersNote}`;
 }
 
+/** A promote goes on without the further entrances, which the reconciler moves once Route 53's API answers. */
+function withoutLateEntrances(facts: Case): Case {
+  const { app, placement, to } = facts;
+  if (to !== app.standby) return facts;
+  return { ...facts, app: withMainEntranceOnly(app), placement: { ...placement, dns: getMainDns(placement) } };
+}
+
 function listRoute53Failures(facts: Case): readonly string[] {
   const { earlier, needs, recordSets } = facts;
-  if (!needs.some(({ api }) => api === 'route-53') || !isFailure(recordSets) || haveAllUsersMoved(facts)) return [];
+  if (
+    !needs.some(({ api }) => api === 'route-53') ||
+    !isFailure(recordSets) ||
+    haveAllUsersMoved(withoutLateEntrances(facts))
+  )
+    return [];
   // A promote never needs the zone's role. A failback has no other evidence that Route 53's API works.
   if (lacksZoneRole(recordSets))
     return facts.to === facts.app.home ? [`DNS was not checked, because ${recordSets.why}`] : [];

@@ -1,3 +1,4 @@
+import { normalizeHostName } from '../base/host-names.ts';
 import { dropRepeatedParts } from '../base/left-behind.ts';
 import { ok } from '../base/result.ts';
 import { isMove, isMoveFromHome, type PlanResult } from './plan.ts';
@@ -19,6 +20,10 @@ export function withLeftBehind(
         ...leftByLastMove.filter(({ part }) => part === 'name'),
         ...found.filter(({ part }) => part === 'database' || part === 'application'),
       ];
-  const leftBehind = dropRepeatedParts(entries);
+  // People may have added a name to muster.yaml since, and readiness cannot clear its finding while home is lost.
+  const movedNames = (result.value.plan.traffic.names ?? []).map(normalizeHostName);
+  const leftBehind = dropRepeatedParts(entries).filter(
+    ({ name, part }) => part !== 'name' || !movedNames.includes(name),
+  );
   return leftBehind.length === 0 ? result : ok({ ...result.value, facts: { ...result.value.facts, leftBehind } });
 }

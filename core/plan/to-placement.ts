@@ -25,7 +25,7 @@ import { areRecordsPromoted, isStandbyOut, withUsersInBothRegions } from './both
 import { areChecksMixed, doHalfOfChecksPass } from './checks.ts';
 import { CLOSED_BUT_ALIVE_CODE, CLOSED_CODE, isClosed } from './closed.ts';
 import type { HomeObservation, Probe } from './home.ts';
-import { areProbesOnlyDenied } from './home.ts';
+import { areProbesOnlyDenied, findAnsweringEntrance } from './home.ts';
 import {
   type ClusterPlacement,
   type HealthAnswer,
@@ -76,6 +76,7 @@ export function toRoutingPlacement(
         entrances: {
           mainRegions: toRoutedRegions({ ...traffic.value, answer: traffic.value.entrances.mainAnswer }, app),
           namesAtHome: traffic.value.entrances.namesAtHome,
+          unresolvedNames: traffic.value.entrances.unresolvedNames ?? [],
         },
       }),
     // Behind an allow-list, Muster gets no response header that names the region, so the switch alone is trusted.
@@ -177,6 +178,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
       }),
     );
   const standbyCluster = database?.known === true ? database.value.standbyCluster : database;
+  const answeringEntrance = findAnsweringEntrance(home.probes);
   const placement: Placement = {
     at,
     ...(database && { writer: mapKnownValue({ ...database, at }, (observed) => toWriterPlacement(observed, app)) }),
@@ -187,6 +189,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
     regions: {
       [app.home]: {
         frontDoor: { ...toHomeHealthAnswer(home), at },
+        ...(answeringEntrance && { answeringEntrance }),
         ...(database && { cluster: { ...toHomeClusterPlacement(home.probes), at } }),
         services: toServicePlacements(topology.homeServices),
         workers: {},

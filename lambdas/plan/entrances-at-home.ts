@@ -1,6 +1,7 @@
 import { isLoadBalancerName } from '../../core/aws/alias.ts';
 import { type EntranceApp, listEntranceApps } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import type { AnsweringEntrance } from '../../core/plan/home.ts';
 import { sampleHealth } from './health-requests.ts';
 
 /**
@@ -10,21 +11,21 @@ import { sampleHealth } from './health-requests.ts';
 export async function findEntranceAnsweringAtHome(
   app: ApplicationConfig,
   timeout_ms: number,
-): Promise<string | undefined> {
-  const entrances = listEntranceApps(app);
-  const answers = await Promise.all(entrances.map((entrance) => doesAnswerAtHome(entrance, timeout_ms)));
-  return entrances[answers.indexOf(true)]?.traffic.record;
+): Promise<AnsweringEntrance | undefined> {
+  const answers = await Promise.all(listEntranceApps(app).map((entrance) => askAtHome(entrance, timeout_ms)));
+  return answers.find((answer) => answer?.mayServe) ?? answers.find((answer) => answer !== undefined);
 }
 
-async function doesAnswerAtHome(app: EntranceApp, timeout_ms: number): Promise<boolean> {
+async function askAtHome(app: EntranceApp, timeout_ms: number): Promise<AnsweringEntrance | undefined> {
   // Without a `healthUrl`, the request goes to the name's root.
   const { replies } = await sampleHealth(app, 'home', { timeout_ms, checkCount: 1, hasOneDeadline: true });
   const isOwnBalancer = isLoadBalancerName(app.traffic.home.target);
   // Any other target may be a CDN, which answers in place of a lost origin.
-  return replies.some(
+  const reply = replies.find(
     ({ answer, isCachedPass, isGatewayError, side }) =>
       answer.result !== 'silent' && (isOwnBalancer || !(isCachedPass || isGatewayError || side === 'standby')),
   );
+  return reply && { record: app.traffic.record, mayServe: reply.status !== undefined && reply.status < 500 };
 }
 
 /** Returns whether the entrance's target at home turns Muster away. While it serves users, that shows an allow list. */

@@ -6,6 +6,7 @@ import { NO_CREDENTIALS_CODE, unknown } from '../../core/base/observed.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { describeIfStale, NO_GLOBAL_CLUSTER_STATUS } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
+import type { AnsweringEntrance } from '../../core/plan/home.ts';
 import type { Placement, RegionPlacement, TimedObservation, WriterPlacement } from '../../core/plan/placement.ts';
 import {
   mapKnownValue,
@@ -68,7 +69,7 @@ export async function observePlacement(
     observeRouting: () => pendingTraffic,
   });
   const pendingHomeHealth = health.observeRegion('home');
-  const pendingEntrance = observeEntrancesOfSilentHome(app, pendingHomeHealth);
+  const pendingEntrance = observeEntrancesOfFailingHome(app, pendingHomeHealth);
   const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby, pin, switches] = await Promise.all([
     pendingWriter,
     pendingTraffic,
@@ -82,13 +83,12 @@ export async function observePlacement(
   const answeringEntrance = await pendingEntrance;
   return {
     at,
-    ...(answeringEntrance && { answeringEntrance }),
     ...(writer && { writer }),
     ...toRoutingPlacement({ ...traffic, at }, frontDoorProbes.users, app),
     ...(pin?.known === true && pin.value && { isStandbyOut: true }),
     ...(switches && { switches }),
     regions: {
-      [app.home]: { frontDoor: { ...homeLoadBalancer, at }, ...home },
+      [app.home]: { frontDoor: { ...homeLoadBalancer, at }, ...(answeringEntrance && { answeringEntrance }), ...home },
       [app.standby]: { ...frontDoorProbes.standby, ...standby },
     },
   };
@@ -97,14 +97,16 @@ export async function observePlacement(
 /** A healthy home answers within this time, which saves the requests to its further entrances. */
 const HEAD_START_MS = 500;
 
-async function observeEntrancesOfSilentHome(
+async function observeEntrancesOfFailingHome(
   app: ApplicationConfig,
   pendingHealth: ReturnType<HealthObserver['observeRegion']>,
-): Promise<string | undefined> {
-  if (app.armed === undefined || listFurtherEntrances(app.traffic).length === 0) return undefined;
+): Promise<AnsweringEntrance | undefined> {
+  if (listFurtherEntrances(app.traffic).length === 0) return undefined;
   const health = await withWaitBudget(startWaitBudget(HEAD_START_MS), pendingHealth, undefined);
-  if (health?.known && health.value.result !== 'silent') return undefined;
-  return findEntranceAnsweringAtHome(app, CALL_TIMEOUT_MS - HEAD_START_MS);
+  if (health?.known && health.value.result === 'ok') return undefined;
+  const entrance = await findEntranceAnsweringAtHome(app, CALL_TIMEOUT_MS - HEAD_START_MS);
+  const lateHealth = await pendingHealth;
+  return lateHealth.known && lateHealth.value.result === 'ok' ? undefined : entrance;
 }
 
 async function observePinInTurn({ app, clients }: PlacementReader): ReturnType<typeof observeStandbyPin> {

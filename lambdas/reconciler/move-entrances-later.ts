@@ -19,9 +19,9 @@ export async function retryEntranceMoves(history: ApplicationHistory, deps: Reco
   const canRouteUsers = async (): Promise<boolean> => {
     // A further entrance only follows the main one, which people may have moved home by hand.
     const dns = getMainDns(await guard.observePlacement());
-    return (
-      dns.known && dns.value.join() === to && (await guard.check({ kind: 'route-users', region: to })) === undefined
-    );
+    // API Gateway's addresses show no region. While the move runs, its traffic switch vouches for them.
+    const isMainThere = dns.known && (dns.value.length === 0 ? operation.ended === undefined : dns.value.join() === to);
+    return isMainThere && (await guard.check({ kind: 'route-users', region: to })) === undefined;
   };
   const apps = listEntranceApps(history.app).filter(
     ({ traffic }) => left.includes(traffic.record) && getTrafficRules(traffic).rewrittenNames.length > 0,

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { withMainEntranceOnly } from '../../core/base/config/entrances.ts';
 import type { Config } from '../../core/base/config/schema.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { measureDowntime_s, writeThrough } from '../../sandbox/rehearsal/entrances.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
@@ -117,6 +118,16 @@ describe('in a lost region', () => {
       ]);
     }));
 
+  test('an armed promote starts although a further name can move only through the lost Route 53 API', () =>
+    play(buildShop(1, 'record', 'armed', 'home=us-east-1'), async (story) => {
+      await story.begin('entrance:no-pair');
+      await story.wait(2);
+      story.setHomeServes(false);
+      await story.wait(14);
+      expect(readEntrances(story)).toEqual([STANDBY, 'down']);
+      expect(story.findOpenOperation()?.facts.assessment?.objections).toEqual([]);
+    }));
+
   test('an armed promote starts although a further name has no pair', () =>
     play(buildShop(1, 'record', 'armed'), async (story) => {
       await story.begin('entrance:no-pair');
@@ -126,6 +137,39 @@ describe('in a lost region', () => {
       expect(readOutcome(story)).toBe('succeeded');
       expect(readEntrances(story)).toEqual([STANDBY, STANDBY]);
     }));
+});
+
+describe('while only a further entrance answers at home', () => {
+  async function silenceAllButApi(story: Story): Promise<void> {
+    await story.begin('entrance:main-hangs');
+    await story.begin('home-apis-silent');
+  }
+
+  // Without a database, no replicated write reveals that home is alive.
+  test('an armed promote waits until that entrance is silent too', { tags: 'core' }, () =>
+    play(withEntrances(1)(buildShape(['no-db', 'ecs', 'record', 'armed'])), async (story) => {
+      await silenceAllButApi(story);
+      await story.wait(8);
+      expect(story.listOperations()).toEqual([]);
+      story.setHomeServes(false);
+      await story.wait(10);
+      expect(readOutcome(story)).toBe('succeeded');
+    }),
+  );
+
+  test('home is not lost, and its users’ writes count as a growing loss', { tags: 'core' }, () =>
+    play(withEntrances(1)(buildShape(['replica', 'ecs', 'record'])), async (story) => {
+      await story.begin('entrance:wrong-zone-id');
+      await silenceAllButApi(story);
+      await story.wait(1);
+      await story.ask('promote shop');
+      await approveEach(story, 0, 20);
+      await story.wait(10);
+      expect(readEntrances(story)).toEqual([STANDBY, HOME]);
+      expect(story.findOpenOperation()?.facts.verdict).toBe('impaired');
+      expect(story.findOpenOperation()?.users.at(-1)?.isLossGrowing).toBe(true);
+    }),
+  );
 });
 
 test('a planned move waits for an entrance that fails in the standby, and a failback brings each one home', () =>
@@ -178,4 +222,28 @@ test('a failback asks before it leaves behind an entrance that was removed while
     );
   };
   expect(await tellStory(buildShop(1, 'record'), tell, { redeploys })).toEqual([]);
+});
+
+test('the status names an entrance that has no address', () =>
+  play(buildShop(1, 'record'), async (story) => {
+    await story.begin('entrance:record-deleted');
+    await story.wait(3);
+    expect(await story.look('status shop')).toContain('DNS has no address for api.example.org.');
+  }));
+
+test('a further entrance follows a main one on API Gateway, once Route 53 takes its change', () => {
+  const toGateway = (region: string) => ({ target: `d-1.execute-api.${region}.amazonaws.com`, zoneId: 'Z0GATEWAY' });
+  const config = changeShop(buildShop(1, 'record'), (shop) => ({
+    ...shop,
+    restartTasks: true,
+    traffic: { ...requireZone(shop.traffic), home: toGateway(HOME), standby: toGateway(STANDBY) },
+  }));
+  return play(config, async (story) => {
+    const repair = await story.begin('entrance:wrong-zone-id');
+    await loseHomeAndPromote(story);
+    expect(readEntrances(story)).toEqual([STANDBY, 'down']);
+    repair();
+    await story.wait(5);
+    expect(readEntrances(story)).toEqual([STANDBY, STANDBY]);
+  });
 });

@@ -1,6 +1,7 @@
 import { type Act, toCapacityBounds } from '../../aws/acts.ts';
 import { type Capacity, DAEMON_STOP_HINT, planServiceStop, toCapacity } from '../../aws/capacity.ts';
 import type { Change } from '../../aws/changes.ts';
+import { hasUnfencedEntrance } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import { formatCountNouns, getComputeRules } from '../../compute/kinds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
@@ -180,7 +181,8 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
     const decidingResults = [...listeners, ...observation.workers.map(({ result }) => result)];
     return decidingResults.every((result) => result.ok) ? 'draining' : 'unknown';
   }
-  return areWorkersDisabled && areListenersClosed(observation) && areOnlyUserTasksDraining(observation, scope)
+  const areUsersShutOut = areListenersClosed(observation) && !hasUnfencedEntrance(scope.app);
+  return areWorkersDisabled && areUsersShutOut && areOnlyUserTasksDraining(observation, scope)
     ? 'closed'
     : servicesState;
 }

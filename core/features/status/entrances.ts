@@ -7,8 +7,13 @@ import type { TrafficStatus } from './data.ts';
 export function buildEntranceStatus(
   placement: Placement,
   app: ApplicationConfig,
-): Pick<TrafficStatus, 'leftAtHome' | 'notWatched'> {
+): Pick<TrafficStatus, 'leftAtHome' | 'notWatched' | 'unresolved'> {
   const notWatched = listFurtherEntrances(app.traffic).map(({ record }) => record);
   const leftAtHome = listNamesLeftAtHome(placement, app.standby);
-  return { ...(notWatched.length > 0 && { notWatched }), ...(leftAtHome.length > 0 && { leftAtHome }) };
+  const unresolved = placement.entrances?.unresolvedNames ?? [];
+  return {
+    ...(unresolved.length > 0 && { unresolved }),
+    ...(notWatched.length > 0 && { notWatched }),
+    ...(leftAtHome.length > 0 && { leftAtHome }),
+  };
 }

@@ -1,5 +1,6 @@
 import type { StoreObserved } from '../../../core/aws/stores.ts';
 import type { StoreConfig } from '../../../core/base/config/data.ts';
+import { hasUnfencedEntrance } from '../../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { formatCountNouns } from '../../../core/compute/kinds.ts';
@@ -107,8 +108,9 @@ function computeDatabaseLoss(
     (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point from after home became unreachable shows that home recovered in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
+  const app = getApprovedApp(operation);
   // Without configured services, Muster can stop users' writes only by blocking the load balancer's listeners.
-  const canFence = !isStopLeftToPeople(operation) || getApprovedApp(operation)?.fence !== undefined;
+  const canFence = !isStopLeftToPeople(operation) || (app?.fence !== undefined && !hasUnfencedEntrance(app));
   const fencedAt =
     operation.home.reopenedAt ?? (canFence && fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined);
   const loss = computeReportedLoss({

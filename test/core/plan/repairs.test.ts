@@ -63,3 +63,9 @@ test('after the writer has moved, users may still be at home under its new name'
   expect(summarizeUsers(placement).canWrite).toBe('unknown');
   expect(summarizeUsers(withWrite(placement, true))).toMatchObject({ canWrite: 'all', regions: [] });
 });
+
+test.each([true, false])('a further entrance beside a silent main one may use the old writer: %s', (mayServe) => {
+  const parted = placementOf({ home: 'lost', writer: STANDBY, hasNoFollower: true, oldRegion: HOME });
+  const placement = withRegion(parted, HOME, { answeringEntrance: { record: 'api.example.org', mayServe } });
+  expect(findOldWriterUse(placement, shop()) !== undefined).toBe(mayServe);
+});

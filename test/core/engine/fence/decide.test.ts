@@ -15,6 +15,7 @@ import {
   FenceStateSchema,
   isFenceConfirmed,
 } from '../../../../core/engine/fence/observation.ts';
+import { withApi } from '../../../lambdas/entrances-fixture.ts';
 import { HOME, planned, STANDBY, service, shop } from '../../fixture.ts';
 import { naming } from '../../naming.ts';
 
@@ -207,4 +208,11 @@ test('a planned move reports unresponsive services without calling their region 
   const scope = { ...FORCED, plan: planned('healthy', { app }).plan };
   const { detail } = decideFence({ listeners: [], services: [SILENT], workers: [] }, scope);
   expect(detail).toBe(`the services of ${HOME} do not answer, and their tasks may still run`);
+});
+
+test.each<[FenceState, string[]]>([
+  ['draining', ['app/web/1/http', 'app/web/1/https']],
+  ['closed', ['app/web/1/https', 'app/api/2/https']],
+])('two entrances with draining tasks are %s behind the listeners %j', (fence, listeners) => {
+  expect(decide({ services: DRAINS }, { app: { ...withApi(app), fence: { listeners } } }).fence).toBe(fence);
 });

@@ -23,6 +23,7 @@ import { checkRecordSetsOfArmedApp } from '../../../../core/traffic/record/check
 import { findDuePage } from '../../../../lambdas/engine/page.ts';
 import { FAILOVER } from '../../acts.ts';
 import { config, fold, HOME, later, opening, planned, STANDBY, shop, timed, vote } from '../../fixture.ts';
+import { withRegion } from '../../placements.ts';
 
 type Change = NonNullable<Parameters<typeof config>[0]>;
 const armedConfig = (change: Change = () => undefined) =>
@@ -389,5 +390,7 @@ test('a further name that leads home holds the promote only while it answers the
   const split = { ...leadingTo(HOME, STANDBY), entrances: { mainRegions: [STANDBY], namesAtHome: ['api'] } };
   const decideWith = (change: Partial<Placement>) =>
     summarize(decideArmedPromote(factsAt(0, { placements: row(0, check(-3, 'silent', change)) }), PLANNED));
-  expect([decideWith(split), decideWith({ ...split, answeringEntrance: 'api' })]).toEqual(['move', 'home-answers']);
+  const answeringEntrance = { record: 'api', mayServe: false };
+  const { regions } = withRegion(check(-3, 'silent').placement, HOME, { answeringEntrance });
+  expect([decideWith(split), decideWith({ ...split, regions })]).toEqual(['move', 'home-answers']);
 });

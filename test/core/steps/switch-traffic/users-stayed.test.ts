@@ -5,8 +5,9 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import type { StepId } from '../../../../core/engine/steps.ts';
 import { isKeepVoidedBy } from '../../../../core/steps/switch-traffic/gone-on.ts';
 import { findStandbyWriteRisk } from '../../../../core/steps/switch-traffic/users-stayed.ts';
+import { withApi } from '../../../lambdas/entrances-fixture.ts';
 import { end, fenceStep, homeStopped, lifted, lost, noReturn } from '../../../lambdas/reconciler/operations.ts';
-import { approvedOperation, later, timed } from '../../fixture.ts';
+import { approvedOperation, later, shop, termsWith, timed } from '../../fixture.ts';
 
 type Timed = ReturnType<typeof timed>;
 
@@ -115,4 +116,10 @@ test('a warning names three workers, and counts the others', () => {
   expect(listStandbyWriteWarnings({ home: HOME, standby: STANDBY }, { workers: [...'abcde'] })).toEqual([
     'The workers a, b, c and 2 more were started in us-west-2.',
   ]);
+});
+
+test('users of a further entrance on API Gateway may have moved unseen', () => {
+  const app = withApi(shop(), { standby: { target: `d-1.execute-api.${STANDBY}.amazonaws.com`, zoneId: 'Z1' } });
+  const operation = approvedOperation([seeUsers([HOME], 61), noReturn(70)], lost, termsWith(app));
+  expect(findStandbyWriteRisk(operation)).toBe('unobserved');
 });

@@ -61,7 +61,7 @@ describe('automatic approvals', () => {
         name === API || name.includes(HOME) ? [HOME_IP] : resolve(resolver, name, type);
       expect(await finish(findArmedObjection(context))).toBeUndefined();
       net.ask = (sent) => (sent.servername === API ? { status: 404 } : ask(sent));
-      expect(await finish(findArmedObjection(context))).toEqual({ why: naming(API, HOME) });
+      expect(await finish(findArmedObjection(context))).toEqual(HOME_IS_BACK);
     },
   );
 

@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { ok } from '../../../core/base/result.ts';
+import { withLeftBehind } from '../../../core/plan/left-behind.ts';
+import { API, withApi } from '../../lambdas/entrances-fixture.ts';
+import { planned, shop } from '../fixture.ts';
+
+test('a name that was added to muster.yaml since readiness found it is not left behind', () => {
+  const leftBehind = [API, 'admin.example.org'].map((name) => ({ part: 'name', name }) as const);
+  const result = withLeftBehind(ok(planned('lost', { app: withApi(shop()) })), { earlier: { leftBehind } });
+  expect(result.ok && result.value.facts.leftBehind).toEqual(leftBehind.slice(1));
+});
