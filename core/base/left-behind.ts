@@ -22,7 +22,10 @@ export const DATABASES_GUIDE = 'docs/guides/several-databases.md';
 
 export const isStrandedName = (entry: LeftBehind): boolean => entry.part === 'name' && entry.isStranded === true;
 
-export const isSameLeftBehind = (a: LeftBehind, b: LeftBehind): boolean => a.part === b.part && a.name === b.name;
+export const isPublicName = (entry: LeftBehind): boolean => entry.part === 'name' && entry.isPrivate !== true;
+
+export const isSameLeftBehind = (a: LeftBehind, b: LeftBehind): boolean =>
+  a.part === b.part && a.name === b.name && isPublicName(a) === isPublicName(b);
 
 export const dropRepeatedParts = (entries: readonly LeftBehind[]): readonly LeftBehind[] =>
   entries.filter((entry, index) => entries.findIndex((one) => isSameLeftBehind(one, entry)) === index);

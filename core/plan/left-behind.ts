@@ -1,5 +1,5 @@
 import { normalizeHostName } from '../base/host-names.ts';
-import { dropRepeatedParts } from '../base/left-behind.ts';
+import { dropRepeatedParts, isPublicName } from '../base/left-behind.ts';
 import { ok } from '../base/result.ts';
 import { isMove, isMoveFromHome, type PlanResult } from './plan.ts';
 import type { Topology } from './topology.ts';
@@ -23,7 +23,7 @@ export function withLeftBehind(
   // People may have added a name to muster.yaml since, and readiness cannot clear its finding while home is lost.
   const movedNames = (result.value.plan.traffic.names ?? []).map(normalizeHostName);
   const leftBehind = dropRepeatedParts(entries).filter(
-    ({ name, part }) => part !== 'name' || !movedNames.includes(name),
+    (entry) => !isPublicName(entry) || !movedNames.includes(entry.name),
   );
   return leftBehind.length === 0 ? result : ok({ ...result.value, facts: { ...result.value.facts, leftBehind } });
 }

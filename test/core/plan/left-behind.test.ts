@@ -9,3 +9,13 @@ test('a name that was added to muster.yaml since readiness found it is not left 
   const result = withLeftBehind(ok(planned('lost', { app: withApi(shop()) })), { earlier: { leftBehind } });
   expect(result.ok && result.value.facts.leftBehind).toEqual(leftBehind.slice(1));
 });
+
+test('a private name is left behind whether its public twin moves or is stranded', () => {
+  const leftBehind = [
+    { part: 'name', name: API, isPrivate: true },
+    { part: 'name', name: 'admin.example.org', isPrivate: true },
+    { part: 'name', name: 'admin.example.org', isStranded: true },
+  ] as const;
+  const result = withLeftBehind(ok(planned('lost', { app: withApi(shop()) })), { earlier: { leftBehind } });
+  expect(result.ok && result.value.facts.leftBehind).toEqual(leftBehind);
+});
