@@ -101,3 +101,13 @@ test('each refusal of a shared database names its first owner, and the key that 
     expect.stringContaining('of admin to shop, add admin.example.com to its traffic.names'),
   ]);
 });
+
+test('the refusal of a shared database advises no sixth further entrance', () => {
+  const raw = parse(YAML);
+  const { shop } = raw.applications;
+  raw.applications.api = { ...shop, traffic: { ...shop.traffic, ...API } };
+  shop.traffic.entrances = [...'abcde'].map((name) => ({ ...API, record: `${name}.example.com` }));
+  const result = parseConfig(stringify(raw, { aliasDuplicateObjects: false }));
+  const problem = result.ok ? undefined : result.failure.find(({ key }) => key.endsWith('globalCluster'));
+  expect(problem?.fix).toMatch(/to its traffic.names.*must share a hosted zone and the load balancers/);
+});

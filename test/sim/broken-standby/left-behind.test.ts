@@ -79,3 +79,13 @@ test('a service whose target group is unknown is listed as not checked', () =>
     const { notChecked } = await check({ ...context, app: { ...context.app, services } });
     expect(notChecked).toContain('further load balancers of web, whose target group is not known');
   }));
+
+test('the fix of a stranded name advises no sixth further entrance', () =>
+  checkAccount(STRANDED, async (context) => {
+    const { traffic } = context.app;
+    const sides = { home: { ...traffic.home, zoneId: 'Z' }, standby: { ...traffic.standby, zoneId: 'Z' } };
+    const entrances = [...'abcde'].map((name) => ({ record: `${name}.example.com`, names: [], ipv6: false, ...sides }));
+    const app = { ...context.app, traffic: { ...traffic, entrances } };
+    const { findings } = await check({ ...context, app });
+    expect(findings).toMatchObject([{ verdict: 'fail', fix: expect.stringContaining('traffic.entrances is full') }]);
+  }));
