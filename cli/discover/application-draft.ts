@@ -18,8 +18,13 @@ export interface ApplicationDraft {
   /** The one database that the variables of its own services name. Undefined if `database` rests on any guess. */
   readonly namedDatabase?: Candidate | undefined;
   /** Set if another application has the same `namedDatabase`, with the reason why the two were not merged. */
-  readonly databaseOwner?: { readonly name: string; readonly reason: string };
-  /** True if it runs only on ECS, and its tasks have no variable or secret that could hold a database's address. */
+  readonly databaseOwner?: {
+    readonly name: string;
+    readonly reason: string;
+    /** True if the records of both follow the same flag or routing controls. */
+    readonly sharesSwitch: boolean;
+  };
+  /** True if it has services, and they show no variable or secret that could hold a database's address. */
   readonly hasNoVariables?: boolean;
   /** The drafts with the same `namedDatabase` that were merged into this one. */
   readonly merged?: readonly ApplicationDraft[];

@@ -50,5 +50,9 @@ export function findSharedDatabaseHint({ name, database, databaseOwner }: Applic
   const action = database.value.isReplica
     ? `Serve ${name} through an entrance of ${owner}, add its services to ${owner}, and remove ${name}`
     : `Write none here, and move both as a group: groups: { all: [[${owner}, ${name}]] }`;
-  return `${owner} moves ${database.value.globalCluster}. ${action} (docs/guides/several-databases.md)`;
+  const switchAction =
+    databaseOwner.sharesSwitch && !database.value.isReplica
+      ? `. Also give ${name} health checks of its own, with their flag or routing controls, in Route 53 and in its traffic: two applications cannot share them`
+      : '';
+  return `${owner} moves ${database.value.globalCluster}. ${action}${switchAction} (docs/guides/several-databases.md)`;
 }

@@ -190,3 +190,11 @@ test('an application that is left out takes no shared worker with it', async () 
   const { apps } = await write([...ORDERS, ...fronts, ...inSharedCluster('jobs', [], { DB })], ['admin']);
   expect(apps.desk.services).toMatchObject([{ name: 'www' }, { name: 'jobs' }]);
 });
+
+test.each([
+  ['c1', true],
+  ['c2', false],
+])('a seventh load balancer on the check %s needs a flag of its own: %s', async (id, isNeeded) => {
+  const { text } = await write([...ORDERS, ...[...'abcdef'].flatMap((name) => onFlag(name, 'c1')), ...onFlag('g', id)]);
+  expect(text.includes('Also give g health checks of its own')).toBe(isNeeded);
+});
