@@ -49,9 +49,10 @@ export function findDatabaseGap(draft: ApplicationDraft, search: Search): Databa
   if (isOwn && first?.home && !first.pair && (candidates.length === 1 || !candidates.some(hasCopy))) {
     const copy = listCopies(first.home, inventory)[0] ?? findLookalike(first.home, draft, inventory);
     const guess = describeGuess(choice, first.id);
+    const doubt = guess && describeWeakGuess(draft);
     if (copy === undefined)
-      return guess !== undefined && draft.hasNoVariables
-        ? reportUnseen(`its tasks have no variable or secret, so it may use none. ${first.id} has no copy in ${region}`)
+      return doubt
+        ? reportUnseen(`${doubt}. ${first.id} has no copy in ${region}`)
         : { verdict: 'fail', id: first.id, guess };
     const what = `${copy.id} in ${region} may be a copy of the database ${first.id}, but not one that Muster can check or promote`;
     return { verdict: 'unknown', what };
@@ -63,6 +64,13 @@ export function findDatabaseGap(draft: ApplicationDraft, search: Search): Databa
     ...formatClause(copied, uncopied.length > 0 ? 'one' : `a copy in ${region}`),
   ];
   return clauses.length === 0 ? undefined : reportUnseen(clauses.join(listed.length > 2 ? '; ' : ', '));
+}
+
+/** Returns why a guessed database may be unrelated to the application, or undefined if the guess may decide. */
+function describeWeakGuess({ databaseChoice, hasInstances, hasNoVariables }: ApplicationDraft): string | undefined {
+  if (!hasNoVariables) return undefined;
+  if (!hasInstances) return 'its tasks have no variable or secret, so it may use none';
+  return databaseChoice.by === 'elimination' ? 'Muster cannot see the variables of EC2 instances' : undefined;
 }
 
 const reportUnseen = (reason: string): DatabaseGap => ({

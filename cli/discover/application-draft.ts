@@ -26,6 +26,8 @@ export interface ApplicationDraft {
   };
   /** True if it has services, and they show no variable or secret that could hold a database's address. */
   readonly hasNoVariables?: boolean;
+  /** True if it runs on EC2 instances, whose variables discovery cannot see. */
+  readonly hasInstances?: boolean;
   /** The drafts with the same `namedDatabase` that were merged into this one. */
   readonly merged?: readonly ApplicationDraft[];
   /** The merged drafts that get an entry in `traffic.entrances`. */

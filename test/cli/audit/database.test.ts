@@ -1,10 +1,19 @@
 import { expect, test } from 'vitest';
 import { findDatabaseGap } from '../../../cli/audit/database.ts';
 import { app, discover, endpoint, instance, replicated, task } from '../discover/accounts.ts';
-import { HOME, type Part, STANDBY } from '../terraform-shapes.ts';
+import { arn, elb, HOME, inBoth, type Part, STANDBY } from '../terraform-shapes.ts';
 
 const NAMES_X = app({ DB: endpoint('x') });
 const HAS_SECRET = app({ DB: '' });
+const ON_EC2: Part[] = [
+  ...app().filter(([type]) => !type.startsWith('aws_ecs')),
+  ...inBoth((region) => [
+    [
+      'aws_autoscaling_group',
+      { arn: arn('autoscaling', region, 'web'), name: 'web', target_group_arns: [elb(region, 'targetgroup/acme/1')] },
+    ],
+  ]),
+];
 
 test.each<[string, Part[], RegExp]>([
   ['a replicated database', [...NAMES_X, ...replicated('x'), instance('app-old')], /^$/],
@@ -16,6 +25,8 @@ test.each<[string, Part[], RegExp]>([
     /^fail acme-db .*the name/,
   ],
   ['the only database', [...HAS_SECRET, instance('x')], /^fail x .*only one/],
+  ['EC2 instances, and one database', [...ON_EC2, instance('x')], /^unknown .*EC2 instances. x has no copy/],
+  ['EC2 instances, and a database of its name', [...ON_EC2, instance('app-db')], /^fail app-db/],
   ['no variable, and one database', [...app(), instance('x')], /^unknown .*no variable or secret.* x has no copy/],
   ['no variable, and a database of its name', [...app(), instance('app-db')], /^unknown .*no variable or secret/],
   [
