@@ -194,7 +194,7 @@ const listFollowUpIfOpen = <Kind extends FollowUp['kind']>(
     ? [{ kind, operation: operation.id, region: operation.plan.from }]
     : [];
 
-function listUnmovedFollowUps(move: Operation | undefined): readonly UnmovedFollowUp[] {
+export function listUnmovedFollowUps(move: Operation | undefined): readonly UnmovedFollowUp[] {
   if (move === undefined || !isMoveFromHome(move.plan) || isBackHomeWithoutFailback(move)) return [];
   const { application, id, plan } = move;
   const leftBehind = listLeftBehind(move);
@@ -203,12 +203,21 @@ function listUnmovedFollowUps(move: Operation | undefined): readonly UnmovedFoll
     : [{ kind: 'unmoved', operation: id, region: plan.from, application, to: plan.to, leftBehind }];
 }
 
-/** Removes the parts that readiness no longer finds left behind. Readiness keeps a finding while it cannot check it. */
-export function withoutMovedParts(followUp: FollowUp, readiness: Readiness | undefined): readonly FollowUp[] {
-  if (followUp.kind !== 'unmoved' || readiness === undefined) return [followUp];
-  const leftBehind = followUp.leftBehind.filter((entry) =>
-    readiness.findings.some((finding) => finding.leftBehind && isSameLeftBehind(finding.leftBehind, entry)),
-  );
+/**
+ * Removes the applications that have followed, and the parts that readiness no longer finds left behind. Readiness keeps
+ * a finding while it cannot check it.
+ */
+export function withoutMovedParts(
+  followUp: FollowUp,
+  readiness: Readiness | undefined,
+  movedPartners: readonly string[] = [],
+): readonly FollowUp[] {
+  if (followUp.kind !== 'unmoved') return [followUp];
+  const isStillFound = (entry: LeftBehind): boolean =>
+    readiness?.findings.some((finding) => finding.leftBehind && isSameLeftBehind(finding.leftBehind, entry)) ?? true;
+  const leftBehind = followUp.leftBehind
+    .filter(isStillFound)
+    .filter(({ part, name }) => part !== 'application' || !movedPartners.includes(name));
   return leftBehind.length === 0 ? [] : [{ ...followUp, leftBehind }];
 }
 

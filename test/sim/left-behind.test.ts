@@ -59,7 +59,7 @@ async function deploy(edit = (text: string): string => text) {
         teamOf(config).move(world, script, {
           command,
           typed: `${command} ${name}`,
-          application: 'store',
+          application: name === 'all' ? 'store' : name,
           region: command === 'promote' ? STANDBY : HOME,
           reason: 'a test',
         }),
@@ -126,4 +126,17 @@ test('an armed application moves in spite of what it leaves behind, and says so'
   world.lose(HOME);
   expect(await awaitPost(/ · REAL promote/)).toContain(NAME_WARNING);
   expect(await awaitPost(/DONE · REAL promote/)).toContain(NAME_TO_DO);
+});
+
+test('the status stops asking for an application once that has followed', async () => {
+  const { ask, awaitPost, move } = await deploy();
+  await move('promote', 'store');
+  await awaitPost(/DONE · REAL promote/);
+  expect(await ask('status store')).toContain('Check that ledger runs');
+  await move('promote', 'ledger');
+  await awaitPost(/DONE · REAL promote.*Check that store runs/s);
+  const status = await ask('status store');
+  expect(status).toContain(NAME_TO_DO);
+  expect(status).not.toContain('Check that ledger runs');
+  expect(await ask('status ledger')).not.toContain('Check that store runs');
 });
