@@ -5,6 +5,7 @@ import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { measureDowntime_s, writeThrough } from '../../sandbox/rehearsal/entrances.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
+import { pageWhileMoving } from '../../sandbox/rehearsal/scenarios/routing.ts';
 import { getComputeKind } from '../../sandbox/world/kinds/compute.ts';
 import { approve, approveEach, waitForEndOrQuestion } from './exits/steps.ts';
 import { buildShape, type Word } from './stories/shape.ts';
@@ -203,6 +204,37 @@ test('each entrance returns to its own target if Aurora cancels the move after e
     expect(story.listOperations().at(-1)?.steps.get('early-traffic')?.acts).toHaveLength(3);
     expect(readEntrances(story)).toEqual([HOME, HOME, HOME]);
   }));
+
+test.each(['record', 'stop'] as const)('an abort after early traffic restores each entrance: %s', (strategy) => {
+  // With a maintenance page, users move before the point of no return: with `stop` all, and with `record` only the main name's.
+  const config = buildShop(2, strategy);
+  return play(pageWhileMoving.config?.(config) ?? config, async (story) => {
+    const repair = await story.begin('Aurora refuses a failover', {
+      hinders: ['database'],
+      begin: ({ app: { services } }) => {
+        services.rds.faults.turnOn('failover-refused', { code: 'InvalidGlobalClusterStateFault' });
+        return () => services.rds.faults.turnOff('failover-refused');
+      },
+    });
+    story.setHomeServes(false);
+    await story.wait(1);
+    await story.ask('promote shop');
+    await approve(story);
+    await story.wait(2);
+    expect(story.findOpenOperation()?.steps.get('early-traffic')?.acts).toHaveLength(1);
+    story.setHomeServes(true);
+    // An abort counts only between two tries of the failover.
+    for (let tries = 0; tries < 10; tries++) {
+      const open = story.findOpenOperation();
+      if (open !== undefined) await story.people.abort(open);
+      await story.wait(0.12);
+    }
+    repair();
+    await story.wait(8);
+    expect(readOutcome(story)).toBe('aborted');
+    expect(readEntrances(story)).toEqual([HOME, HOME, HOME]);
+  });
+});
 
 test('a failback asks before it leaves behind an entrance that was removed while away', async () => {
   const redeploys = (config: Config): Config => changeShop(config, withMainEntranceOnly);
