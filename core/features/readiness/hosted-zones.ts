@@ -40,10 +40,14 @@ export const UNREAD_ZONES_TEXT =
 export const isInZone = (host: string, zoneName: string): boolean => `.${host}`.endsWith(`.${zoneName}`);
 const countPages = (zone: ListedZone): number => Math.max(1, Math.ceil(zone.ResourceRecordSetCount / SETS_PER_PAGE));
 
-/** Reads as many zones of the account as `MAX_CALLS` allows: first those of `hosts`, then private ones, then the application's. */
+/**
+ * Reads as many zones of the account as `MAX_CALLS` allows: first those of `hosts`, then private ones, then the
+ * application's. With `isPublicFirst`, every public zone comes before the private ones.
+ */
 export async function readHostedZones(
   { app, read }: CheckContext,
   hosts: readonly string[],
+  { isPublicFirst = false } = {},
 ): Promise<{
   readonly zones: readonly HostedZone[];
   readonly isComplete: boolean;
@@ -57,7 +61,7 @@ export async function readHostedZones(
   });
   const rank = ({ Id, Name, Config }: ListedZone): number =>
     (hosts.some((host) => isInZone(host, Name)) ? 4 : 0) +
-    (Config.PrivateZone ? 2 : 0) +
+    (Config.PrivateZone ? (isPublicFirst ? -2 : 2) : 0) +
     (hasZone(app.traffic) && Id === app.traffic.hostedZoneId ? 1 : 0);
   const zones: HostedZone[] = [];
   const isUnrelated = (zone: ListedZone): boolean =>

@@ -89,3 +89,26 @@ test('the fix of a stranded name advises no sixth further entrance', () =>
     const { findings } = await check({ ...context, app });
     expect(findings).toMatchObject([{ verdict: 'fail', fix: expect.stringContaining('traffic.entrances is full') }]);
   }));
+
+test('the fix of a stranded name advises no entrance beside serves: both', () =>
+  checkAccount(STRANDED, async (context) => {
+    const { findings } = await check({ ...context, app: { ...context.app, serves: 'both' } });
+    expect(findings).toMatchObject([{ fix: expect.stringContaining('serves: both allows no further one') }]);
+  }));
+
+test('a private zone that needs the whole budget of calls hides no stranded name', () =>
+  checkAccount(STRANDED, async (context) => {
+    const large = {
+      Id: 'ZLARGE',
+      Name: 'corp.internal.',
+      ResourceRecordSetCount: 59 * 300,
+      Config: { PrivateZone: true },
+    };
+    const read: CheckContext['read'] = async (request) => {
+      const answer = await context.read(request);
+      if (request.action !== 'route53:ListHostedZones') return answer;
+      return parse(request.schema, { HostedZones: [large, answer].flat() });
+    };
+    const { findings } = await check({ ...context, read });
+    expect(findings).toMatchObject([{ verdict: 'fail', id: 'stays ZORG api.example.org' }]);
+  }));
