@@ -34,7 +34,8 @@ describe('muster rehearse --explore', () => {
     ];
     const acts = [{ operation: 'unfence', notice_min: 9, waitsOut: true, troubles }];
     const { out } = await type('--tell', JSON.stringify({ seed: '1', acts }));
-    const [, lost_min, twinLost_min] = /lost (\S+) minutes of writes, and by waiting (\S+)/.exec(out) ?? [];
+    const [, lost_min, twinLost_min] =
+      /Writes failed for (\S+) minutes\. Without a move, .* for (\S+)\./.exec(out) ?? [];
     expect(Number(twinLost_min)).toBeCloseTo(0.6 * 5 + 2, 0);
     expect(lost_min).toBe(twinLost_min);
   });
