@@ -3,17 +3,17 @@ import { isOutage } from '../plan/users.ts';
 import type { Note } from './notes.ts';
 import type { Operation } from './operation.ts';
 
-export type EntrancesSeen = Extract<Note, { kind: 'entrances-seen' }>;
+export type EntranceCheck = Extract<Note, { kind: 'entrances-checked' }>;
 
 /** Returns what `verify` last recorded of the further entrances. Undefined if none of them ever had a problem. */
-export const findEntrancesSeen = ({
+export const findLastEntranceCheck = ({
   notes,
-}: Pick<Operation, 'notes'>): (EntrancesSeen & { readonly at: string }) | undefined =>
-  notes.flatMap(({ at, note }) => (note.kind === 'entrances-seen' ? { ...note, at } : [])).at(-1);
+}: Pick<Operation, 'notes'>): (EntranceCheck & { readonly at: string }) | undefined =>
+  notes.flatMap(({ at, note }) => (note.kind === 'entrances-checked' ? { ...note, at } : [])).at(-1);
 
 /** Returns the further entrances that failed, or that `verify` could not confirm, at its last check. */
 export function listUnverifiedEntrances(operation: Pick<Operation, 'notes'>): readonly string[] {
-  const { failing = [], unconfirmed = [] } = findEntrancesSeen(operation) ?? {};
+  const { failing = [], unconfirmed = [] } = findLastEntranceCheck(operation) ?? {};
   return [...failing, ...unconfirmed];
 }
 

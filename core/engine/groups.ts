@@ -1,6 +1,6 @@
 import { getMoveRules } from '../data/kinds.ts';
 import { isMoveFromHome, type Plan } from '../plan/plan.ts';
-import { findEntrancesSeen, isRescueMove } from './entrances.ts';
+import { findLastEntranceCheck, isRescueMove } from './entrances.ts';
 import type { ApprovalRound } from './folds/rounds.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
@@ -23,7 +23,7 @@ export const isPausedForWave = (operation: Operation): boolean =>
 export const hasTargetServedUsers = (operation: Operation): boolean =>
   isMoveFromHome(operation.plan) &&
   (operation.steps.get('verify')?.outcome === 'done' ||
-    (findEntrancesSeen(operation)?.main != null && isRescueMove(operation)));
+    (findLastEntranceCheck(operation)?.main != null && isRescueMove(operation)));
 
 /**
  * Returns whether the plan must be approved separately from its group: a detach that changes the database's endpoint,

@@ -1,5 +1,5 @@
 import { listFurtherEntrances } from '../../base/config/entrances.ts';
-import { findEntrancesSeen, listUnverifiedEntrances } from '../../engine/entrances.ts';
+import { findLastEntranceCheck, listUnverifiedEntrances } from '../../engine/entrances.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { isMove } from '../../plan/plan.ts';
@@ -10,7 +10,8 @@ export function listEntranceRows(operation: Operation): NonNullable<OperationRep
   const app = getApprovedApp(operation);
   if (app === undefined || !isMove(operation.plan) || listFurtherEntrances(app.traffic).length === 0) return [];
   const side = operation.plan.to === app.home ? 'home' : 'standby';
-  const wasChecked = operation.steps.get('verify')?.outcome === 'done' || findEntrancesSeen(operation) !== undefined;
+  const wasChecked =
+    operation.steps.get('verify')?.outcome === 'done' || findLastEntranceCheck(operation) !== undefined;
   const rows = listFurtherEntrances(app.traffic).map(({ healthUrl, record, [side]: { target } }) => {
     const hasPassed = wasChecked && !listUnverifiedEntrances(operation).includes(record);
     const isHealthChecked = healthUrl !== undefined && operation.facts.hasAllowList !== true;

@@ -1,4 +1,4 @@
-import { findEntrancesSeen } from '../../engine/entrances.ts';
+import { findLastEntranceCheck } from '../../engine/entrances.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { verify } from './definition.ts';
@@ -13,7 +13,7 @@ export function getVerifiedAt(operation: Operation): string | undefined {
   // `isolate` records data only after the same checks have passed again.
   if (isolateStep?.data !== undefined) return isolateStep.endedAt ?? '';
   // The test write shows only the main entrance, and a further one has passed later.
-  if (findEntrancesSeen(operation) !== undefined) return verifyStep.endedAt ?? '';
+  if (findLastEntranceCheck(operation) !== undefined) return verifyStep.endedAt ?? '';
   return getStepData(operation, verify)?.writtenAt ?? verifyStep.endedAt ?? '';
 }
 
