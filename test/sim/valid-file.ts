@@ -73,7 +73,7 @@ const rest = (standby: string) =>
         { protected: true, permissionsBoundary: 'corp/boundary', rolePath: '/apps/dr/', entrance: 'api-gateway' },
         { webhooks: true, warmReceiver: true },
         { tags: { team: 'a' }, resourcePrefix: 'shop' },
-        { reserveConcurrency: false },
+        { reserveConcurrency: false, maxMemory_mb: 512 },
       ),
       breakGlass: fc.constant({ rolesWithNamedSessions: ['OnCall'] }),
       paging: fc.constant({ topicArn: `arn:aws:sns:${standby}:${OWN}:pages` }),
