@@ -165,7 +165,7 @@ test('/dr failback for a group lists its applications by wave', async () => {
   expect(await openHome(ANA)).toContain('[Open failback ...]');
   const operationIds = world.operationIds();
   await stage.play(() => ana.type('/dr failback all'));
-  const list = await stage.play(() => ana.waitForModal('in this order', { timeout_s: 30 }));
+  const list = await stage.play(() => ana.waitForModal('wave by wave', { timeout_s: 30 }));
   expect(ana.read(list)).toMatch(/Wave 1: \*identity\*.*\[Open failback.*Wave 2: \*shop\*.*until identity is home/s);
   expect(world.operationIds()).toEqual(operationIds);
   await stage.play(() => ana.click('Open failback ...'));
