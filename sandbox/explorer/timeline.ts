@@ -2,7 +2,7 @@ import { renderMessage } from '../../simulator/slack/render.ts';
 import type { Played } from './play.ts';
 
 /** Returns a run as lines in the order of time: the world's truth, what people read in Slack, and the broken rules. */
-export function formatTimeline({ stage, failures }: Played): string {
+export function formatTimeline({ stage, failures }: Pick<Played, 'stage' | 'failures'>): string {
   const { messages, spec } = stage.world.slack.workspace;
   const posted = spec.channels
     .flatMap(({ id }) => messages.ever(id))

@@ -1,7 +1,9 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { rehearseCommand } from '../../cli/rehearse.ts';
 
@@ -17,7 +19,12 @@ describe('muster rehearse --explore', () => {
     const { status, out } = await type('--explore', '1', '--config', 'muster.yaml', '--app', 'blog', '--json');
     expect([status, JSON.parse(out)]).toEqual([
       0,
-      { runs: 1, failed: [], avoided: { all: expect.any(Number), helpable: expect.any(Number) } },
+      {
+        runs: 1,
+        failed: [],
+        avoided: { all: expect.any(Number), helpable: expect.any(Number) },
+        excused: expect.objectContaining({ overruled: 0 }),
+      },
     ]);
   });
 
@@ -25,6 +32,23 @@ describe('muster rehearse --explore', () => {
     const args = ['cli/muster.ts', 'rehearse', '--explore', '2', '--jobs', '2'];
     const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 600_000 });
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^2 passed, 0 failed$/m)]);
+  });
+
+  test('rehearse --explore logs its progress to a pipe, and prints its totals after Ctrl-C', async () => {
+    const args = ['cli/muster.ts', 'rehearse', '--explore', '9', '--jobs', '1'];
+    const child = spawn(process.execPath, args, { detached: true });
+    const [progress] = await once(child.stderr, 'data');
+    // A terminal sends the signal to the whole process group.
+    process.kill(-Number(child.pid), 'SIGINT');
+    const [out, [status]] = await Promise.all([text(child.stdout), once(child, 'exit')]);
+    expect(String(progress)).toBe('1 of 9 runs played, 0 failed\n');
+    expect([status, out]).toEqual([130, expect.stringMatching(/after (\d) of 9 runs\.\n\1 passed, 0 failed\n$/)]);
+  });
+
+  test('rehearse --tell names the excuse that a run needs', async () => {
+    const acts = [{ rest_min: 10, troubles: [{ what: 'standby-writes-fail', at: 'ended', lasts_min: 10 }] }];
+    const { out } = await type('--tell', JSON.stringify({ seed: '1', acts }));
+    expect(out).toMatch(/is excused by: later-fault\nEvery rule held/);
   });
 
   test('the explorer measures the same downtime as its do-nothing baseline if nothing moves', async () => {

@@ -54,32 +54,50 @@ const listRegionLosses = ({ regionChanges }: Stage): Span[] =>
         Number.POSITIVE_INFINITY,
     }));
 
-/** Each returns the times in which a move does not answer for what users lose. */
-const EXCUSES: Readonly<Record<string, (move: ApprovedMove, scene: Scene) => readonly Span[]>> = {
+/** Returns the times in which Muster does not answer for what users lose. */
+export type Excuse = (scene: Scene, moves: readonly ApprovedMove[]) => readonly Span[];
+export type MoveExcuse = (move: ApprovedMove, scene: Scene) => readonly Span[];
+
+const applyToEachMove =
+  (excuse: MoveExcuse): Excuse =>
+  (scene, moves) =>
+    moves.flatMap((move) => excuse(move, scene));
+
+/** These excuses cover failed and lost writes. */
+export const FULL_EXCUSES: Readonly<Record<string, Excuse>> = {
   /** No other warning, and no Skip of a later step, overrules anything. */
-  overruled: ({ operation: { facts, steps }, approved_ms, until_ms }) => {
+  overruled: applyToEachMove(({ operation: { facts, steps }, approved_ms, until_ms }) => {
     const isOverruled =
       facts.stay !== undefined ||
       facts.assessment?.objections.some(({ code }) => code === 'records-not-movable') ||
       steps.get('preflight')?.outcome === 'skipped' ||
       [...steps.values()].some(({ isGateSkipped }) => isGateSkipped);
     return isOverruled ? [{ from_ms: approved_ms, to_ms: until_ms }] : [];
-  },
+  }),
 
-  'own-steps': ({ operation: { steps, ended }, until_ms }) =>
+  'own-steps': applyToEachMove(({ operation: { steps, ended }, until_ms }) =>
     [steps.get('own-capacity'), steps.get('own-ready')].flatMap((step) =>
       step
         ? { from_ms: Date.parse(step.startedAt), to_ms: Date.parse(step.endedAt ?? ended?.at ?? '') || until_ms }
         : [],
     ),
+  ),
 
-  'unchecked-target': (move, scene) => {
+  'unchecked-target': applyToEachMove((move, scene) => {
     const { operation, committed_ms, promised_ms, until_ms } = move;
     const later = scene.history.filter(({ at_ms }) => at_ms >= committed_ms);
     const healed = later.find(({ faultShares }) => faultShares[operation.plan.to] === 0);
     if (healed === later[0] || canCheckTarget(move, scene)) return [];
     return [{ from_ms: committed_ms, to_ms: (healed?.at_ms ?? until_ms) + promised_ms }];
-  },
+  }),
+
+  'changed-by-hand': ({ stage }, moves) =>
+    endAtNextMove(
+      listChanges_ms(stage, 'hand').map((from_ms) => ({ from_ms, to_ms: stage.now_ms() })),
+      moves,
+    ),
+
+  'set-back': (scene, moves) => endAtNextMove(listToolTakeovers(scene), moves),
 };
 
 /** Returns whether `muster.yaml` lets Muster tell a broken target from one that only waits for the move. */
@@ -117,10 +135,14 @@ function listFaultsAfterRotation({ app, stage }: Scene): Span[] {
 }
 
 /** The twin cannot repeat what people or tools did to a moved application. The next move takes it back from them. */
-function listTakeovers({ app, stage, world }: Scene, moves: readonly ApprovedMove[]): Span[] {
-  const listChanges_ms = (by: 'hand' | 'tool'): number[] =>
-    stage.diary.filter(({ kind }) => kind === by).map(({ at_ms }) => at_ms);
-  const changedAt_ms = listChanges_ms('tool');
+const endAtNextMove = (spans: readonly Span[], moves: readonly ApprovedMove[]): Span[] =>
+  spans.map(({ from_ms, to_ms }) => ({ from_ms, to_ms: Math.min(to_ms, findNextMove_ms(moves, from_ms) ?? to_ms) }));
+
+const listChanges_ms = ({ diary }: Stage, by: 'hand' | 'tool'): number[] =>
+  diary.filter(({ kind }) => kind === by).map(({ at_ms }) => at_ms);
+
+function listToolTakeovers({ app, stage, world }: Scene): Span[] {
+  const changedAt_ms = listChanges_ms(stage, 'tool');
   // Where Muster cannot page, it is up to people to notice.
   const unpageable_ms = changedAt_ms.filter(
     (at_ms) =>
@@ -129,29 +151,21 @@ function listTakeovers({ app, stage, world }: Scene, moves: readonly ApprovedMov
       (['paging', 'observing'] as const).some((ability) => stage.wasHindered(ability, at_ms, at_ms + PAGE_DUE_MS)),
   );
   const pagedAt_ms = [...stage.pagedAt_ms, ...unpageable_ms].sort((a, b) => a - b);
-  return [
-    ...listChanges_ms('hand').map((from_ms) => ({ from_ms, to_ms: stage.now_ms() })),
-    ...listSetBackSpans({ changedAt_ms, pagedAt_ms, repairAskedAt_ms: stage.repairAskedAt_ms }),
-  ].map(({ from_ms, to_ms }) => ({ from_ms, to_ms: Math.min(to_ms, findNextMove_ms(moves, from_ms) ?? to_ms) }));
+  return listSetBackSpans({ changedAt_ms, pagedAt_ms, repairAskedAt_ms: stage.repairAskedAt_ms });
 }
 
-/**
- * Returns the times of faults that began after an operation had committed itself. They excuse failed writes, and only
- * those lost ones that Muster has announced. A recovery is no fault.
- */
-export function listLaterFaults(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
+/** Returns the times of faults that began after a move had committed itself. A recovery is no fault. */
+function listFaultsAfterMoves(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
   const faults = [...scene.stage.faultSpans, ...listRegionLosses(scene.stage)];
-  const afterMoves = moves.flatMap(({ committed_ms, promised_ms, until_ms }) =>
+  return moves.flatMap(({ committed_ms, promised_ms, until_ms }) =>
     faults
       .filter(({ from_ms }) => from_ms >= committed_ms - LAST_LOOK_MS && from_ms < until_ms)
       .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: to_ms + promised_ms })),
   );
-  return [...afterMoves, ...listFaultsAfterRotation(scene)];
 }
 
-export function listExcusedSpans(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
-  return [
-    ...listTakeovers(scene, moves),
-    ...moves.flatMap((move) => Object.values(EXCUSES).flatMap((excuse) => excuse(move, scene))),
-  ];
-}
+/** These excuses cover failed writes, and only those lost ones that Muster has announced. */
+export const LATER_FAULTS: Readonly<Record<string, Excuse>> = {
+  'later-fault': listFaultsAfterMoves,
+  'fault-after-rotation': listFaultsAfterRotation,
+};

@@ -55,6 +55,8 @@ const formatTruth = ({ users, entrances = [], writer, workers }: Truth): string 
 
 interface Judge {
   readonly history: readonly Truth[];
+  /** Empty until the run has ended. */
+  readonly neededExcuses: readonly string[];
   /** Ends the run, and returns the broken rules. */
   finish(twinHistory: readonly Truth[]): readonly Failure[];
 }
@@ -65,6 +67,7 @@ export function watchRules(stage: Stage, app: RunningApplication, setup: Setup):
   const failures = new Map<string, Failure>();
   const history: Truth[] = app === stage.app ? stage.history : [];
   const posts: Posted[] = [];
+  const neededExcuses: string[] = [];
   const rules = Object.entries(RULES).map(([rule, begin]) => {
     let since_ms = stage.now_ms();
     const countMinutes = (holds: boolean): number => {
@@ -74,7 +77,7 @@ export function watchRules(stage: Stage, app: RunningApplication, setup: Setup):
     const fail = (detail: string, at_ms = stage.now_ms()): void => {
       if (!failures.has(rule)) failures.set(rule, { at_ms, rule, detail: `${app.name}: ${detail}` });
     };
-    return begin({ stage, world, app, setup, history, posts, fail, countMinutes });
+    return begin({ stage, world, app, setup, history, posts, neededExcuses, fail, countMinutes });
   });
 
   world.slack.workspace.onChange((change) => {
@@ -123,5 +126,5 @@ export function watchRules(stage: Stage, app: RunningApplication, setup: Setup):
     for (const { onTwin } of rules) onTwin?.(twinHistory);
     return [...failures.values()];
   };
-  return { history, finish };
+  return { history, neededExcuses, finish };
 }

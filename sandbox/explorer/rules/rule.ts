@@ -26,6 +26,8 @@ export interface Scene {
   readonly history: readonly Truth[];
   /** Every post and edit so far, oldest first. */
   readonly posts: readonly Posted[];
+  /** A rule adds each excuse without which it would be broken. */
+  readonly neededExcuses: string[];
   /** Reports that the rule is broken. Only its first report counts. */
   readonly fail: (detail: string, at_ms?: number) => void;
   /** Call it with each sample. Returns for how many minutes `holds` has been true without a break. */

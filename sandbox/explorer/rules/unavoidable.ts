@@ -1,6 +1,6 @@
 import { frontOf } from '../../world/seed-balancers.ts';
 import { listFailingWriteSpans } from '../failing-writes.ts';
-import type { ApprovedMove } from './excuses.ts';
+import type { ApprovedMove, Excuse, MoveExcuse } from './excuses.ts';
 import type { Scene, Span } from './rule.ts';
 
 /** While all users are down, a forced move does not wait for the first task that would show a cold standby's capacity. */
@@ -38,10 +38,17 @@ const listChosenWaits = ({ operation, promised_ms }: ApprovedMove, { stage }: Sc
     .filter(({ at_ms, paused_ms }) => stage.pagedAt_ms.some((paged_ms) => paused_ms <= paged_ms && paged_ms <= at_ms))
     .map(({ at_ms }) => ({ from_ms: at_ms, to_ms: at_ms + promised_ms }));
 
-/** Returns the times in which Muster had no better choice. Like later faults, they excuse no unannounced loss. */
-export const listUnavoidableSpans = (scene: Scene, moves: readonly ApprovedMove[]): Span[] =>
-  moves.flatMap((move) =>
-    [listUnseenShortages, listUnstoppableReturns, listUntriedWrites, listChosenWaits]
-      .flatMap((list) => list(move, scene))
-      .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: Math.min(to_ms, move.until_ms) })),
-  );
+const applyUntilNextMove =
+  (excuse: MoveExcuse): Excuse =>
+  (scene, moves) =>
+    moves.flatMap((move) =>
+      excuse(move, scene).map(({ from_ms, to_ms }) => ({ from_ms, to_ms: Math.min(to_ms, move.until_ms) })),
+    );
+
+/** The times in which Muster had no better choice. Like later faults, they excuse no unannounced loss. */
+export const UNAVOIDABLE: Readonly<Record<string, Excuse>> = {
+  'unseen-shortage': applyUntilNextMove(listUnseenShortages),
+  'unstoppable-return': applyUntilNextMove(listUnstoppableReturns),
+  'untried-writes': applyUntilNextMove(listUntriedWrites),
+  'chosen-wait': applyUntilNextMove(listChosenWaits),
+};

@@ -25,6 +25,7 @@ export function startRule(rule: Rule | undefined, stage: Partial<Stage>, more: P
     setup: {},
     history: [],
     posts: [],
+    neededExcuses: [],
     fail: (detail) => failures.push(detail),
     countMinutes: (holds) => (holds ? 60 : 0),
     ...more,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApprovedMove } from '../../../../sandbox/explorer/rules/excuses.ts';
 import type { Scene } from '../../../../sandbox/explorer/rules/rule.ts';
-import { listUnavoidableSpans } from '../../../../sandbox/explorer/rules/unavoidable.ts';
+import { UNAVOIDABLE } from '../../../../sandbox/explorer/rules/unavoidable.ts';
 import { HOME, STANDBY, shop } from '../../../core/fixture.ts';
 
 const operation = { id: 'move', plan: { forced: true, from: HOME, to: STANDBY } };
@@ -21,12 +21,13 @@ test.each([
   ['no home with a listener to close', { services: [], fence: {} }, wakeAt(30), 1, []],
   ['a wait that paged people chose', {}, pageAt(40), 1, [50, 150]],
   ['no wait without a page since the pause', {}, pageAt(25), 1, []],
-])('listUnavoidableSpans excuses %s', (_, config, stage, failingShare, bounds_ms) => {
+])('unavoidable harm includes %s', (_, config, stage, failingShare, bounds_ms) => {
   const app = { config: { ...shop(), ...config } };
   const scene = {
     app,
     history: [{ at_ms: 15, failingShare }],
     stage: { app, faultSpans: [], regionChanges: [], unusedAborts: [], ...stage },
   } as unknown as Scene;
-  expect(listUnavoidableSpans(scene, [MOVE]).flatMap(({ from_ms, to_ms }) => [from_ms, to_ms])).toEqual(bounds_ms);
+  const spans = Object.values(UNAVOIDABLE).flatMap((excuse) => excuse(scene, [MOVE]));
+  expect(spans.flatMap(({ from_ms, to_ms }) => [from_ms, to_ms])).toEqual(bounds_ms);
 });
