@@ -2,6 +2,7 @@ import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getLedgerCacheTtl_s, getMinPollInterval_s, getThrottleBackoff_s } from '../../../core/engine/pace.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import { getApplicationRequestCount } from '../../aws/application-request.ts';
 import type { PollDependencies } from './dependencies.ts';
 import { ResponseCache } from './response-cache.ts';
 import { runStep } from './run.ts';
@@ -52,6 +53,7 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
         ? lastFullObservation
         : undefined;
     const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + CHANGE_DEADLINE_MS };
+    const initialRequestCount = getApplicationRequestCount();
     const result = await runStep(step, input, attemptDeps, {
       cachedOperation: isCacheFresh ? cachedOperation : undefined,
       previousObservation,
@@ -69,18 +71,21 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
       const remaining_s = (result.minInterval_s ?? 1) - (deps.getNow_ms() - invokedAt_ms) / 1000;
       return { status, wait_s: Math.max(desired_s, Math.ceil(remaining_s)) };
     };
-    if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
+    const requestCount = getApplicationRequestCount() - initialRequestCount;
+    const cooldown_s = step.getRequestCooldown_s?.(requestCount, operation, deps.getNow_ms()) ?? 0;
+    const delay_s = Math.max(wait_s, cooldown_s);
+    if (result.isPaused === true || delay_s > MAX_SLEEP_S) return reinvokeIn(delay_s);
     throttleCount = result.isThrottled === true ? throttleCount + 1 : 0;
     const minInterval_s = getJitteredMinInterval_s(step, operation, deps);
     const defaultInterval_s = step.pollInterval_s ?? Math.min(MAX_DEFAULT_INTERVAL_S, wait_s);
     const backoff_s =
       throttleCount === 0 ? 0 : getThrottleBackoff_s(throttleCount, deps.getRandom(), step.pollInterval_s === 1);
-    const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s);
+    const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s, cooldown_s);
     // Return to the state machine once the polling time is used up. While the move causes downtime, return instead of
     // sleeping past that time, so that users do not wait for both the sleep and the next invocation.
     const areUsersStopped = step.pollInterval_s === 1 && needsWritesStopped(operation.plan);
     if (isOutOfTime(areUsersStopped ? sleep_s : 0)) return reinvokeIn(Math.ceil(sleep_s));
-    await sleepUntilLedgerChanges(sleep_s, operation, deps);
+    await (cooldown_s > 0 ? deps.sleep(1000 * sleep_s) : sleepUntilLedgerChanges(sleep_s, operation, deps));
     if (isOutOfTime()) return reinvokeIn(1);
   }
 }
