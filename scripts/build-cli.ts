@@ -5,12 +5,14 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
 import { build } from 'esbuild';
+import { NODE_VARIABLES } from '../core/operations/functions.ts';
 import { buildDeployed, buildDirect } from './build.ts';
 import { buildBrowser } from './build-browser.ts';
 import { SDK_MODEL_NAMESPACE, sdkModels } from './sdk-models.ts';
 import { ROOT, unlessUnchanged, writeWhole } from './unless-unchanged.ts';
 
 const DIST = join(ROOT, 'dist');
+const COMMAND_FILE = join(DIST, 'muster.cjs');
 
 /** The compiled entries of a package, each as `dist/<name>.js`. Its other files are under `files` in package.json. */
 const ENTRIES = { muster: 'cli/muster.ts', 'add-muster': 'infra/add-muster.ts' };
@@ -24,6 +26,15 @@ const OF_THE_TEAM = ['aws-cdk-lib', 'constructs'];
 /** Bundled CommonJS packages ask for modules of Node in this way, which ES modules lack. */
 const REQUIRE =
   "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);";
+
+/**
+ * The installed command. It is CommonJS, because loading an ES module starts libuv's threads, which fixes their number. On
+ * Windows, libuv would not see the variable.
+ */
+const INSTALLED_COMMAND = `#!/usr/bin/env node
+if (process.platform !== 'win32') process.env.UV_THREADPOOL_SIZE ??= '${NODE_VARIABLES.UV_THREADPOOL_SIZE}';
+import('./muster.js');
+`;
 
 /** The command line, the sandbox and the CDK stacks as JavaScript, which Node also runs below node_modules. */
 export async function buildCli(): Promise<string> {
@@ -53,13 +64,14 @@ export async function buildCli(): Promise<string> {
       logLevel: 'silent',
     });
     await Promise.all(outputFiles.map(({ path, contents }) => writeWhole(path, contents, 0o755)));
+    await writeWhole(COMMAND_FILE, INSTALLED_COMMAND, 0o755);
     await writeTypes(ENTRIES['add-muster']);
     await writeTypes(PROTOCOL);
     await appendFile(join(DIST, 'add-muster.d.ts'), "export type * from './protocol.js';\n");
     const made = outputFiles.map(({ path }) => path);
     await removeOthers(made);
     const inputs = Object.keys(metafile.inputs).filter((path) => !path.startsWith(`${SDK_MODEL_NAMESPACE}:`));
-    return { result: null, files: [...inputs, ...made, PROTOCOL, ...RULES] };
+    return { result: null, files: [...inputs, ...made, COMMAND_FILE, PROTOCOL, ...RULES] };
   });
   return join(DIST, 'muster.js');
 }
@@ -93,6 +105,7 @@ async function linkCommand(): Promise<void> {
 
 const LAUNCHER = `#!/bin/sh
 bin=$(dirname "$0")
+export UV_THREADPOOL_SIZE=${NODE_VARIABLES.UV_THREADPOOL_SIZE}
 exec "$bin/node" "$bin/../../cli/muster.ts" "$@"
 `;
 

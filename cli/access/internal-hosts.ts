@@ -1,6 +1,7 @@
 import dns from 'node:dns/promises';
 import { BlockList, isIP, isIPv6 } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createLookupLimiter } from '../../lambdas/base/shared-lookup.ts';
 
 /** Behind a proxy, a machine's resolver may never answer for public names. */
 const LOOKUP_TIMEOUT_MS = 1_000;
@@ -20,13 +21,15 @@ export const isLoopbackHost = (host: string): boolean => LOOPBACK_PATTERN.test(h
 
 const isPrivate = (address: string): boolean => PRIVATE_RANGES.check(address, isIPv6(address) ? 'ipv6' : 'ipv4');
 
+const runLookupInTurn = createLookupLimiter();
+
 /** Returns whether a host is outside the internet. For a Network Load Balancer, only its addresses show that. */
 export async function isInternalHost(host: string): Promise<boolean> {
   if (isLoopbackHost(host)) return true;
   if (isIP(host)) return isPrivate(host);
   const balancer = BALANCER_PATTERN.exec(host);
   if (balancer !== null) return balancer[1] !== undefined;
-  const lookup = dns.lookup(host, { all: true }).catch(() => []);
+  const lookup = runLookupInTurn(host, () => dns.lookup(host, { all: true })).catch(() => []);
   const answers = await Promise.race([lookup, sleep(LOOKUP_TIMEOUT_MS, [], { ref: false })]);
   return answers.some(({ address }) => isPrivate(address));
 }

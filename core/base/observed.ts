@@ -25,8 +25,15 @@ export const isUnanswered = (observed: Observed<unknown>): boolean => !observed.
 /** The error code for a read that was not attempted, because Muster had no credentials for the application's account. */
 export const NO_CREDENTIALS_CODE = 'no-credentials';
 
-export const lacksCredentials = (observed: Observed<unknown>): boolean =>
-  !observed.known && observed.code === NO_CREDENTIALS_CODE;
+/** The error code for a request that Muster could not send, because it ran out of file descriptors or memory. */
+export const NO_RESOURCES_CODE = 'no-resources';
+
+export const lacksResources = (observed: Observed<unknown>): boolean =>
+  !observed.known && observed.code === NO_RESOURCES_CODE;
+
+/** Returns whether Muster could not send the request. That is no evidence about the other side. */
+export const isUnsent = (observed: Observed<unknown>): boolean =>
+  lacksResources(observed) || (!observed.known && observed.code === NO_CREDENTIALS_CODE);
 
 export const isDenialCode = (code = ''): boolean =>
   /^(AccessDenied\w*|UnauthorizedOperation|AuthorizationError\w*|Forbidden|NotAuthorized|403)$/.test(code);

@@ -1,4 +1,4 @@
-import type { Config } from '../base/config/schema.ts';
+import type { Config, KeyProblem } from '../base/config/schema.ts';
 import type { FunctionSpec } from './functions.ts';
 
 /** The functions that process all applications in one invocation. Their memory grows with the number of applications. */
@@ -17,4 +17,18 @@ const getFleetMemory_mb = ({ applications }: Fleet): number =>
 export function chooseMemory_mb({ name, memory_mb }: Pick<FunctionSpec, 'name' | 'memory_mb'>, config: Fleet): number {
   const wanted_mb = FLEET_FUNCTIONS.includes(name) ? Math.max(memory_mb, getFleetMemory_mb(config)) : memory_mb;
   return Math.min(wanted_mb, config.deployment.maxMemory_mb ?? wanted_mb);
+}
+
+/** The memory for each application of the largest supported fleet: 100 applications share one vCPU. */
+const MIN_MEMORY_PER_APPLICATION_MB = ONE_CORE_MEMORY_MB / 100;
+
+/** Warns if `deployment.maxMemory_mb` leaves the watch less CPU than its applications need. */
+export function findMemoryWarnings(config: Fleet): KeyProblem[] {
+  const { maxMemory_mb } = config.deployment;
+  const wanted_mb = getFleetMemory_mb(config);
+  if (maxMemory_mb === undefined || maxMemory_mb >= wanted_mb) return [];
+  const count = Object.keys(config.applications).length;
+  const effect = maxMemory_mb < count * MIN_MEMORY_PER_APPLICATION_MB ? 'minutes late, or not at all' : 'late';
+  const fix = `${count} applications need ${wanted_mb} MB, because Lambda allots CPU by memory. With less, Muster may report an outage ${effect}. Have AWS Support raise the account's limit, and then remove this key`;
+  return [{ path: ['deployment', 'maxMemory_mb'], value: maxMemory_mb, fix }];
 }

@@ -3,7 +3,7 @@ import { withMainEntranceOnly } from '../base/config/entrances.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { lacksZoneRole } from '../base/config/zone-roles.ts';
 import type { Need, RegionNeed } from '../base/need.ts';
-import { isNotFound, lacksCredentials, type Observed, type Unobserved } from '../base/observed.ts';
+import { isNotFound, isUnsent, type Observed, type Unobserved } from '../base/observed.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import type { Assessment, EarlierEvidence, Objection } from './assessment.ts';
 import { doChecksPass, doChecksPassMore, formatChecks, sumChecks } from './checks.ts';
@@ -170,7 +170,7 @@ const haveAllUsersMoved = ({ app, placement, to }: Case): boolean =>
  * count.
  */
 export const isFailure = (observed: Observed<unknown> | undefined): observed is Unobserved =>
-  observed?.known === false && observed.code !== 'throttled' && !isNotFound(observed) && !lacksCredentials(observed);
+  observed?.known === false && observed.code !== 'throttled' && !isNotFound(observed) && !isUnsent(observed);
 
 function findRepeatedFailure(need: RegionNeed, { app, earlier, from, placement }: Case): string | undefined {
   if (isRegionLost(placement, from)) return undefined;

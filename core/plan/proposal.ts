@@ -36,7 +36,10 @@ export function proposeMethod(
   // Only home's RDS API reports the database's status. A status in either of the two checks therefore shows that the
   // API can accept a switchover.
   const isDatabaseAnswering = database === 'healthy' || database === 'impaired';
-  if (isDatabaseAnswering && replication === 'copies') return 'switchover';
+  // A probe that Muster could not send is no reason to give up writes.
+  const isDatabaseUnprobed =
+    database === 'unknown' && probes.some(({ part, isUnsent }) => part === 'database' && isUnsent);
+  if ((isDatabaseAnswering || isDatabaseUnprobed) && replication === 'copies') return 'switchover';
   return areUsersServed && database !== 'lost' ? 'stay' : 'failover';
 }
 

@@ -1,12 +1,12 @@
 import type { DriverNeed } from '../base/need.ts';
-import { isUnanswered, lacksCredentials, type Unobserved } from '../base/observed.ts';
+import { isUnanswered, isUnsent, type Unobserved } from '../base/observed.ts';
 import { findSwitchFailure, SWITCH_FAULT_CODE, TRAFFIC_SWITCH_NAME } from '../drivers/switch-state.ts';
 import type { Placement } from './placement.ts';
 
 function findFailure({ name }: DriverNeed, { switches, trafficSwitchFailure }: Placement): Unobserved | undefined {
   const observed = name === TRAFFIC_SWITCH_NAME ? trafficSwitchFailure : switches?.[name];
   const failure = observed && findSwitchFailure(observed);
-  return failure === undefined || failure.code === 'throttled' || lacksCredentials(failure) ? undefined : failure;
+  return failure === undefined || failure.code === 'throttled' || isUnsent(failure) ? undefined : failure;
 }
 
 /**

@@ -14,7 +14,7 @@ import { Construct } from 'constructs';
 import { type EksCluster, getEksVariables, pickClusterConfig } from '../../core/compute/eks/clusters.ts';
 import { DRIVER_VERBS, type DriverVerb, getEksFunctionSuffix, getEksRoleName } from '../../core/compute/eks/names.ts';
 import type { CountObserveEvent } from '../../core/drivers/protocol.ts';
-import { EKS_DRIVER_FUNCTION } from '../../core/operations/functions.ts';
+import { EKS_DRIVER_FUNCTION, NODE_VARIABLES } from '../../core/operations/functions.ts';
 import { writeFunctionAsset } from '../constructs/function-asset.ts';
 import { createRole } from '../constructs/policy.ts';
 import { type DeploymentTarget, getFunctionName, getLogGroupName } from '../deployment-target.ts';
@@ -79,7 +79,7 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
       removalPolicy: RemovalPolicy.DESTROY,
     }),
     loggingFormat: LoggingFormat.JSON,
-    environment: getEksVariables(cluster, verb),
+    environment: { ...NODE_VARIABLES, ...getEksVariables(cluster, verb) },
   });
   const { vpc, region, deployments } = cluster;
   if (vpc === undefined) return;

@@ -22,11 +22,12 @@ export async function sendWriteRequest(
   // Enforce the application's mode here, because IAM cannot block a plain HTTP request.
   if (!mayMove(app)) return { isSent: false, why: `Muster sends no test write with mode: ${app.mode}` };
   if (writeUrl === undefined) return { isSent: false, why: 'muster.yaml has no verify.writeUrl' };
-  const sendTo = async (address: string): Promise<WriteRequest> => ({
-    isSent: true,
-    address,
-    result: await askApplication(app, { purpose: 'write', url: writeUrl, address, timeout_ms }),
-  });
+  const sendTo = async (address: string): Promise<WriteRequest> => {
+    const result = await askApplication(app, { purpose: 'write', url: writeUrl, address, timeout_ms });
+    return result.ok || !result.isUnsent
+      ? { isSent: true, address, result }
+      : { isSent: false, why: result.failure.text };
+  };
   if (typeof target === 'object') return sendTo(target.address);
   const lookup = await tryCall(resolveFirstAddress(resolvers, target ?? new URL(writeUrl).hostname, timeout_ms));
   const address = lookup.ok ? lookup.value : undefined;

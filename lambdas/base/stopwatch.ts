@@ -8,7 +8,7 @@ export interface Stopwatch {
 }
 
 /** CPU time above this cap counts as waiting, so that every timeout expires before the Lambda function times out. */
-export const MAX_CPU_MS = 10_000;
+export const MAX_CPU_MS = Number(process.env['MUSTER_MAX_CPU_MS'] ?? 10_000);
 
 /**
  * If the wall clock runs ahead of the event loop's clock by more than this, the wall clock was adjusted. The two cannot

@@ -1,7 +1,8 @@
 import type { Resolver } from 'node:dns/promises';
 import { normalizeHostName } from '../../core/aws/alias.ts';
 import type { Delegation } from '../../core/checks/check.ts';
-import { queryDns, resolveAddresses } from '../aws/web.ts';
+import { queryDns } from '../aws/query-dns.ts';
+import { resolveAddresses } from '../aws/web.ts';
 
 /** Returns the first answer of any resolver, or an empty list if none has one. */
 export const queryAnyResolver = <T>(

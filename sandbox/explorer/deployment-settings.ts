@@ -10,5 +10,6 @@ const defineKeys = (keys: Partial<Config['deployment']>) => ({
 /** How Muster itself is deployed. */
 export const DEPLOYMENT_SETTINGS = {
   unreserved: defineKeys({ reserveConcurrency: false }),
+  smallMemory: { ...defineKeys({ maxMemory_mb: 512 }), isUnpaired: true },
   roleRules: { ...defineKeys({ permissionsBoundary: 'corp-boundary', rolePath: '/apps/' }), isUnpaired: true },
 } as const;

@@ -10,6 +10,12 @@ export interface Conditions {
    * that, and an environment's first one costs five times as much. Meanwhile the function gets no timer and no answer.
    */
   cpuPerRequest_ms: (functionName: string) => number;
+  /** Returns whether a request fails with EMFILE. `target` is its host, or the service of a call that is not made over HTTP. */
+  lacksDescriptor: (functionName: string, target: string) => boolean;
 }
 
-export const createConditions = (): Conditions => ({ idleConnection_ms: 60_000, cpuPerRequest_ms: () => 0 });
+export const createConditions = (): Conditions => ({
+  idleConnection_ms: 60_000,
+  cpuPerRequest_ms: () => 0,
+  lacksDescriptor: () => false,
+});

@@ -62,7 +62,7 @@ export async function openTeam(): Promise<Team> {
   await symlink('../aws-cdk/bin/cdk', join(modules, '.bin/cdk'));
   const own = globSync('muster/**', { cwd: modules }).map((path) => join(modules, path));
   for (const path of own) await chmod(path, statSync(path).isDirectory() ? 0o555 : 0o444);
-  await chmod(join(modules, 'muster/dist/muster.js'), 0o555);
+  await chmod(join(modules, 'muster/dist/muster.cjs'), 0o555);
   return {
     folder,
     archive: { bytes: pack.size, files: pack.files.map(({ path }) => path) },

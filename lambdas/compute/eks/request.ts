@@ -1,6 +1,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import type { DriverFailure } from '../../../core/drivers/protocol.ts';
+import { formatResourceError } from '../../base/connection-errors.ts';
 import { createAgentsWithTimeout } from '../../base/connections.ts';
 
 /** Wraps a failure in an Error, so that the driver's handler can return it as its response. */
@@ -30,6 +31,8 @@ interface JsonRequest {
 /** Returns the parsed answer. Throws a driver's error, whose code is `AccessDenied` after HTTP 401 or 403. */
 export async function requestJson(request: JsonRequest): Promise<unknown> {
   const { status, text } = await send(request).catch((error: Error & { code?: string }) => {
+    const resourceText = formatResourceError(error);
+    if (resourceText !== undefined) throw createDriverError({ kind: 'throttled', detail: resourceText });
     // A certificate error means that the server answered, so it counts as `failing` rather than `silent`.
     const kind = /CERT|SIGNATURE/.test(error.code ?? '') ? 'failing' : 'silent';
     throw createDriverError({ kind, detail: `${request.server}: ${error.message}` });

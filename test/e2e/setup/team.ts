@@ -29,7 +29,7 @@ const ENVIRONMENT: NodeJS.ProcessEnv = {
 /** Creates a repository that has only the commands `muster` and `cdk`. */
 export function createRepository(): void {
   mkdirSync(BIN, { recursive: true });
-  symlinkSync(join(ROOT, 'dist/muster.js'), join(BIN, 'muster'));
+  symlinkSync(join(ROOT, 'dist/muster.cjs'), join(BIN, 'muster'));
   symlinkSync(join(ROOT, 'node_modules/aws-cdk/bin/cdk'), join(BIN, 'cdk'));
   writeFileSync(join(FOLDER, 'package.json'), '{}');
 }
