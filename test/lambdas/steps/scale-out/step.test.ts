@@ -2,12 +2,14 @@ import { describe, expect, test } from 'vitest';
 import type { ServiceObserved } from '../../../../core/aws/topology.ts';
 import type { CapacityConfig } from '../../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../../core/base/observed.ts';
+import type { UsersObserved } from '../../../../core/plan/users.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { prewarm } from '../../../../lambdas/steps/prewarm/step.ts';
 import { scaleOut } from '../../../../lambdas/steps/scale-out/step.ts';
 import { setCapacity } from '../../../core/acts.ts';
-import { config, planned, service, shop } from '../../../core/fixture.ts';
+import { config, HOME, later, planned, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
 import { naming } from '../../../core/naming.ts';
+import { noReturn } from '../../reconciler/operations.ts';
 import { acted, actsIn, contextOf, ended, remembered } from '../fixture.ts';
 
 const WEB: CapacityConfig = { min: 6, desired: 6, max: 24 };
@@ -180,5 +182,30 @@ describe('prewarm', () => {
       applies: false,
       why: expect.any(String),
     });
+  });
+});
+
+describe('a late scale-out beside a stale database', () => {
+  const promote = (standalone: boolean) =>
+    ended('promote-database', 200, 'done', { by: 'detach', standalone, copiedUntil: null, why: '' });
+  const observeUsers = (routedTo: string[], regions: string[] = []) => {
+    const data: UsersObserved = { at: later(210), canWrite: 'some', regions, routedTo, writer: STANDBY };
+    return timed({ type: 'users-observed', by: 'muster:reconciler', data }, 210);
+  };
+  const fenced = timed({ type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'fenced', detail: '' } }, 220);
+  const arrived = observeUsers([STANDBY]);
+
+  test.each([
+    ['ends once a health check has moved users', 'done', 1, [promote(true), arrived]],
+    ['ends if they have returned since', 'done', 1, [promote(true), arrived, observeUsers([HOME], [HOME])]],
+    ['waits while no task could serve them', 'wait', 0, [promote(true), arrived]],
+    ['waits while no user has left home', 'wait', 1, [promote(true), observeUsers([HOME], [HOME])]],
+    ['waits while the standby carries only a share', 'wait', 1, [promote(true), observeUsers([HOME, STANDBY])]],
+    ['waits if home is fenced', 'wait', 1, [promote(true), arrived, fenced]],
+    ['waits if the old database follows the new one', 'wait', 1, [promote(false), arrived]],
+    ['waits until the writer has moved', 'wait', 1, [arrived]],
+  ])('%s', (_, expected, running, events) => {
+    const services = [web({ ...WEB, running, healthy: running }), orders({ ...ORDERS, running: 0 })];
+    expect(decide(scaleOut, services, { events: [noReturn(110), ...events] }, 230).do).toBe(expected);
   });
 });
