@@ -87,6 +87,21 @@ describe('enforceFence', () => {
     await run(enforceFence, { app: withWorkers() });
     expect(inputsOf(calls, 'DisableRule')).toMatchObject(disabled);
   });
+  test.each([
+    ['is reported if it answers', 'apis-silent', 'unreachable', 'unknown'],
+    ['stays unreachable if it does not answer', 'lost', 'unreachable', 'unreachable'],
+    ['is taken to stay stopped if it was fenced', 'apis-silent', 'fenced', 'unreachable'],
+  ] as const)('after the move, a home with silent APIs %s', async (_, home, before, fence) => {
+    const { run, ledger } = await found(
+      [...approvedBy(60), fenceStep(before, 70), noReturn(80), end('failed', 400)],
+      600,
+    );
+    place({ ...AWAY, home });
+    fakeAws({ DescribeServices: silence(), DescribeScalableTargets: silence(), DescribeTargetHealth: silence() });
+    const append = vi.spyOn(ledger, 'append');
+    await run(enforceFence);
+    expect(append.mock.settledResults).toMatchObject([{ value: { appended: { event: { data: { fence } } } } }]);
+  });
   test('retries a failed stop without recording it twice', async () => {
     const { run, runAgain, types } = await found(past, 200);
     fakeAws({ ...running, RegisterScalableTarget: silence(), UpdateService: silence() });

@@ -6,10 +6,11 @@ import {
   findFenceGap,
   getLatestFenceVerdict,
   lacksConfirmedFence,
+  listDoubledWorkers,
   wasFenceBroken,
 } from '../../../../core/steps/fence/verdict.ts';
 import type { Timed } from '../../../lambdas/reconciler/found.ts';
-import { fenceStep, lifted, lost, noReturn } from '../../../lambdas/reconciler/operations.ts';
+import { end, fenceStep, lifted, lost, noReturn } from '../../../lambdas/reconciler/operations.ts';
 import { ended, forcedLater } from '../../../lambdas/steps/fixture.ts';
 import { approvedOperation, HOME, later, planned, timed } from '../../fixture.ts';
 
@@ -170,4 +171,14 @@ test('a fence counts as broken if the operation has a `fence-broken` note', () =
   expect(wasBrokenWith()).toBe(false);
   expect(wasBrokenWith({ kind: 'records-moved' })).toBe(false);
   expect(wasBrokenWith({ kind: 'fence-broken' }, { kind: 'records-moved' })).toBe(true);
+});
+
+test.each<[FenceState, readonly string[]]>([
+  ['unreachable', ['nightly']],
+  ['fenced', []],
+])('if a worker’s API fails at a returned home that was %s, the doubled workers are %j', (before, names) => {
+  const data = { fence: 'unknown', detail: '', atWork: ['nightly'] } as const;
+  const returned = timed({ type: 'fence-observed', by: 'muster:reconciler', data }, 600);
+  const events = [fenceStep('unreachable', 70), stranded, end('succeeded', 400), observed(before, 500), returned];
+  expect(listDoubledWorkers(approvedOperation(events))).toEqual(names);
 });

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { buildShape, type Word } from '../stories/shape.ts';
+import { type Story, tellStory } from '../stories/story.ts';
+import { approve, measureWrites } from './steps.ts';
+
+async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+  const shape = buildShape(['replica', 'ecs', 'record', ...words]);
+  expect(await tellStory(shape, tell, { setup: { replica: 'postgres' } })).toEqual([]);
+}
+
+test('workers-home: workers are named and paged for if home returns with silent APIs', { tags: 'core' }, () =>
+  play(['worker'], async (story) => {
+    const lateLoss = 'Anything that jobs wrote in us-east-2 after the move is lost too.';
+    story.setHomeServes(false);
+    await story.wait(1);
+    await story.run('promote shop');
+    await story.wait(1);
+    expect(story.readSlack()).not.toContain(lateLoss);
+    const repair = await story.begin('home-apis-silent');
+    story.setHomeServes(true);
+    await story.wait(5.5);
+    expect(story.readSlack()).toContain(lateLoss);
+    expect(await story.look('status shop')).toMatch(/stop jobs in us-east-2/i);
+    expect(story.pages.filter((page) => /may run workers in both regions.*: jobs/s.test(page))).toHaveLength(1);
+    repair();
+    await story.wait(1.2);
+    const stopped_ms = story.now_ms();
+    await story.wait(2);
+    expect(story.readSlack(stopped_ms)).toContain(lateLoss);
+    expect(await story.look('status shop')).not.toMatch(/stop jobs/i);
+  }),
+);
+
+test('users whom a health check has moved do not return to the old database while tasks are missing', () =>
+  play(['failover'], async (story) => {
+    const giveCapacity = await story.begin('tasks-do-not-start');
+    story.setHomeServes(false);
+    await story.wait(1);
+    await story.ask('promote shop');
+    await approve(story);
+    await story.wait(7);
+    await story.begin('home-apis-silent');
+    story.setHomeServes(true);
+    await story.wait(4);
+    expect(story.readUsers()).toEqual(['us-west-2 ok>us-west-2']);
+    expect(measureWrites(story).lost_min).toBeLessThan(0.2);
+    expect(story.findOpenOperation()?.steps.get('verify')?.status).toMatch(/running|paused/);
+    giveCapacity();
+    await story.wait(4);
+    expect(story.listOperations()[0]?.ended?.outcome).toBe('succeeded');
+  }));
