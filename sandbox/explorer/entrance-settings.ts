@@ -19,7 +19,7 @@ const OMITTED_NAME: SeedChanges = {
 const canFindOmitted = ({ driver, ec2, load, noServices }: Settings): boolean =>
   (driver ?? ec2 ?? noServices) === undefined && load !== 'unsampled';
 
-/** Settings for further entrances. They are applied after the traffic strategy's settings. */
+/** Settings for further entrances and for DNS. They are applied after the traffic strategy's settings. */
 export const ENTRANCE_SETTINGS = {
   entrances: {
     values: [...repeat(24, () => 'none'), 'one', 'one', 'one', 'two', 'two', 'two', 'five', 'omitted'],
@@ -42,5 +42,18 @@ export const ENTRANCE_SETTINGS = {
     fits: (_: unknown, { traffic = 'stop', trafficDriver, neighbour }: Settings): boolean =>
       ['stop', 'stop-and-check', 'arc'].includes(`${traffic}`) && (trafficDriver ?? neighbour) === undefined,
     configure: withZoneRole,
+  },
+  /** Two lookups can disagree after a record changes. With `rotating`, the load balancers also change their addresses. */
+  lookups: {
+    values: [...repeat(13, () => 'agreeing'), 'lagging', 'lagging', 'rotating'],
+    isUnpaired: true,
+    isDrawnLast: true,
+    // A multivalue record set lists fixed addresses, and a front has addresses of its own.
+    fits: (value: unknown, { closed, traffic, trafficDriver }: Settings): boolean =>
+      value !== 'rotating' || (traffic !== 'multivalue' && (closed ?? trafficDriver) === undefined),
+    seed: (value: unknown): SeedChanges => ({
+      laggingCaches: true,
+      ...(value === 'rotating' && { frontDoor: { kind: 'rotating', every_s: 900 } }),
+    }),
   },
 } as const;

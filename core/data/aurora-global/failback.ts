@@ -44,7 +44,8 @@ function planForHomeState(
     case 'unreachable':
       return err(refuse('home-unreachable', { application, region, why: homeState.why }));
     case 'two-writers':
-      return err(refuse('two-writers', { application, region, why: homeState.why, command: 'failback' }));
+    case 'routing-unclear':
+      return err(refuse(homeState.state, { application, region, why: homeState.why, command: 'failback' }));
     case 'stale':
       return planRebuild(app, facts, { stale: { arn: homeState.home.arn, id: homeState.home.id ?? '' } });
     case 'gone':

@@ -37,6 +37,8 @@ const gone = {
   ...atHome({ members: APART, standbyCluster: unknown('none', 'DBClusterNotFoundFault') }),
 };
 
+const UNCLEAR_DNS = known({ answer: 'mixed', addresses: [], isPartlyElsewhere: true } as const);
+
 describe('the state in which a failback begins', () => {
   test.each<[string, Partial<Topology>, string]>([
     ['home follows closely', {}, 'rejoined'],
@@ -58,6 +60,12 @@ describe('the state in which a failback begins', () => {
     [
       'home is no member, and some users are led there',
       { ...both(APART), traffic: known({ answer: 'mixed', addresses: [] }) },
+      'two-writers',
+    ],
+    ['home is no member, and DNS is unclear', { ...both(APART), traffic: UNCLEAR_DNS }, 'routing-unclear'],
+    [
+      'DNS is unclear, and home’s tasks run',
+      { ...both(APART), traffic: UNCLEAR_DNS, homeServices: [RUNNING] },
       'two-writers',
     ],
     ['home has no cluster', gone, 'gone'],

@@ -18,6 +18,7 @@ const DETACHING = { writer: null, detach: { from: HOME, isReachedByBoth: true } 
 
 describe('summarizeUsers', () => {
   test.each<[string, Scene, string, readonly string[]]>([
+    ['DNS names a lost home, and the public name passes', { home: 'lost', users: 'ok' }, 'unknown', []],
     ['all is well', {}, 'all', [HOME]],
     ['home is lost', { home: 'lost' }, 'none', []],
     ['only the APIs of home are silent', { home: 'api-silent' }, 'unknown', []],

@@ -1,12 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObserved, TrafficObserved } from '../../../../core/aws/topology.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import {
-  describeHomeWriteRisk,
-  findDatabaseToDelete,
-  isFailedStatus,
-  toClusterArn,
-} from '../../../../core/data/rebuild.ts';
+import { findDatabaseToDelete, findWriteRisk, isFailedStatus, toClusterArn } from '../../../../core/data/rebuild.ts';
 import {
   getLatestVerifiedSnapshot,
   listRetakenSnapshots,
@@ -187,7 +182,9 @@ test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
   (answer, running, risk) => {
     const traffic = answer === undefined ? unknown('silent') : known({ answer, addresses: [] });
     const homeServices = [unknown('silent'), known(service({ running })), known(service({ name: 'jobs', running: 0 }))];
-    expect(describeHomeWriteRisk({ traffic, homeServices })).toBe(risk);
+    expect(findWriteRisk('home', traffic, homeServices)).toEqual(
+      risk && { code: 'two-writers', why: `${risk}, so that both may be taking writes` },
+    );
   },
 );
 
