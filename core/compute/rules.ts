@@ -36,6 +36,8 @@ export interface ComputeRules {
   readonly neededApi: string;
   /** The unit of the service's count, in the singular, such as `task` or `pod`. */
   readonly countNoun: string;
+  /** True if AWS delays a stop behind a load balancer by the target group's deregistration delay. */
+  readonly drainsBeforeStop: boolean;
   /** The AWS calls that a plan lists. `restart` is empty if Muster cannot restart this kind of service. */
   readonly callsByPurpose: Readonly<Record<'scale' | 'suspend' | 'restart', readonly string[]>>;
   /** The auto scaling processes or flags that a fence suspends, because they could start the service again. */

@@ -13,6 +13,7 @@ export const createFunctionRules = (service: ServiceOfKind<'function'>): Compute
   title: 'Your driver',
   neededApi: `the driver of ${service.name}`,
   countNoun: 'replica',
+  drainsBeforeStop: false,
   listScaleCommands: (_side, region, { min, desired, max }) => [
     formatInvokeCommand(service, { version: 1, do: 'set', ...identifyService(service, region), min, desired, max }),
   ],

@@ -31,6 +31,10 @@ interface SeedGroup {
   readonly subnetIds?: readonly string[];
   readonly securityGroupIds?: readonly string[];
   readonly targetGroupArns?: readonly string[];
+  /** Makes instances behind a load balancer drain for the deregistration delay before they shut down. Off by default. */
+  readonly drains?: boolean;
+  /** With `drains`, the deregistration delay of a target group that is not simulated. */
+  readonly minDrain_s?: number;
   readonly instanceType?: _InstanceType;
   /** `WeightedCapacity` of its instances: its sizes count units. */
   readonly weight?: number;
@@ -44,6 +48,8 @@ interface AutoScaling {
   seedGroup(seed: SeedGroup): void;
   /** Fails every launch with this reason. Without one, the group launches what it lacks. */
   setStartFailure(region: string, group: string, reason: string | undefined): void;
+  /** Counts the instances that get no new requests, but still run: none while the region does not serve. */
+  countDraining(region: string, group: string): number;
   /** Instances that can serve now: none while the region does not. */
   runningInstances(
     region: string,
@@ -75,6 +81,10 @@ export function createAutoScaling(options: AutoScalingOptions): AutoScaling {
       group.startFailure = reason;
       state.reconcile(group);
     },
+    countDraining: (region, name) => {
+      if (!options.environment.regionServes(region)) return 0;
+      return state.groups.get(state.key(region, name))?.instances.filter((one) => one.isDraining).length ?? 0;
+    },
     runningInstances: (region, name) => {
       if (!options.environment.regionServes(region)) return [];
       const { instances = [], weight: units = 1 } = state.groups.get(state.key(region, name)) ?? {};
@@ -93,6 +103,8 @@ function seedGroup(state: AutoScalingState, seed: SeedGroup): void {
     zones: seed.zones ?? [`${seed.region}a`, `${seed.region}b`],
     subnetIds: seed.subnetIds ?? [],
     targetGroupArns: seed.targetGroupArns ?? [],
+    drains: seed.drains ?? false,
+    minDrain_s: seed.minDrain_s ?? 0,
     instanceType: seed.instanceType ?? 't3.medium',
     weight: seed.weight,
     hasWarmPool: seed.warmPool ?? false,

@@ -14,6 +14,7 @@ export interface GroupInstance {
   readonly ip: string;
   readonly launched_ms: number;
   lifecycle: 'Pending' | 'InService' | 'Terminating' | 'Warmed:Pending' | 'Warmed:Stopped';
+  isDraining?: boolean;
   work: Work | undefined;
   /** The scaling activity that is in progress for this instance. */
   activity: Activity | undefined;
@@ -26,6 +27,8 @@ export interface GroupState {
   readonly zones: readonly string[];
   readonly subnetIds: readonly string[];
   readonly targetGroupArns: readonly string[];
+  readonly drains: boolean;
+  readonly minDrain_s: number;
   readonly instanceType: _InstanceType;
   /** The capacity units that each instance counts for. If undefined, the weight is 1 and the API shows none. */
   readonly weight: number | undefined;
@@ -242,9 +245,25 @@ export class AutoScalingState {
   #terminate(group: GroupState, instance: GroupInstance, cause: string): void {
     this.#begin(group, instance, { description: `Terminating EC2 instance: ${instance.id}`, cause });
     instance.work?.cancel();
-    instance.lifecycle = 'Terminating';
-    this.#show(group, instance, 'shutting-down', 32);
     for (const arn of group.targetGroupArns) this.options.targets?.deregister(arn, instance.id);
+    const drain_ms = group.drains && instance.lifecycle === 'InService' ? this.#getDrainTime_ms(group, instance) : 0;
+    instance.lifecycle = 'Terminating';
+    instance.isDraining = drain_ms > 0;
+    if (instance.isDraining)
+      instance.work = this.#work.after([group.region], drain_ms, () => this.#shutDown(group, instance));
+    else this.#shutDown(group, instance);
+  }
+
+  /** A group can terminate an instance once its target is `unused` (Elastic Load Balancing, "Deregistration delay"). */
+  #getDrainTime_ms(group: GroupState, { id }: GroupInstance): number {
+    const { clock, targets } = this.options;
+    const ends_ms = group.targetGroupArns.flatMap((arn) => targets?.drainedAt_ms(arn, id) ?? []);
+    return Math.max(group.minDrain_s * 1000, ...ends_ms.map((end_ms) => end_ms - clock.now_ms()));
+  }
+
+  #shutDown(group: GroupState, instance: GroupInstance): void {
+    instance.isDraining = false;
+    this.#show(group, instance, 'shutting-down', 32);
     const stop_ms = this.options.environment.duration_ms('ec2.instance-stop', 20_000, 90_000);
     instance.work = this.#work.after([group.region], stop_ms, () => {
       group.instances = group.instances.filter((one) => one !== instance);

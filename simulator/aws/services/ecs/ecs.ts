@@ -25,6 +25,8 @@ interface SeedEcsService {
   readonly schedulingStrategy?: 'REPLICA' | 'DAEMON';
   /** Makes tasks behind a load balancer drain for the deregistration delay before they stop. Off by default. */
   readonly drains?: boolean;
+  /** With `drains`, the deregistration delay of a target group that is not simulated. */
+  readonly minDrain_s?: number;
   readonly healthCheckGracePeriod_s?: number;
   readonly subnets?: readonly string[];
   readonly securityGroupIds?: readonly string[];
@@ -189,6 +191,7 @@ function seedService(state: EcsState, seed: SeedEcsService): void {
     launchType: seed.launchType ?? (daemon ? 'EC2' : 'FARGATE'),
     schedulingStrategy: seed.schedulingStrategy ?? 'REPLICA',
     drains: seed.drains ?? false,
+    minDrain_s: seed.minDrain_s ?? 0,
     subnets: seed.subnets ?? [],
     securityGroupIds: seed.securityGroupIds ?? [],
     capacityProviders: [],

@@ -50,6 +50,7 @@ export interface EcsServiceState {
   readonly schedulingStrategy: 'REPLICA' | 'DAEMON';
   /** Whether a task drains for its target groups' deregistration delay before ECS stops it. */
   readonly drains: boolean;
+  readonly minDrain_s: number;
   /** The subnets that give its tasks their addresses. If empty, tasks use the addresses of their instances. */
   readonly subnets: readonly string[];
   readonly securityGroupIds: readonly string[];

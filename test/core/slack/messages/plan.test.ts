@@ -64,3 +64,15 @@ test('a refused plan gives the reason and the next action in both text and JSON'
     refusal: { code: 'nothing-to-run', why: refusal.sentence, next: refusal.next },
   });
 });
+
+test.each([
+  ['a planned move that stops the writes first', { oneRegion: ['stock'] }, shop.services, true],
+  ['no other planned move', {}, shop.services, false],
+  ['no forced move', { oneRegion: ['stock'], forced: true }, shop.services, false],
+  ['no move without services', { oneRegion: ['stock'] }, [], false],
+])('the plan advises a shorter deregistration delay for %s', (_, change, services, isAdvised) => {
+  const [choice] = choices(HEALTHY);
+  const terms = { ...createTerms(config, 'promote', 'shop'), app: { ...shop, services } };
+  const text = formatPlanPreview([{ ...choice, plan: { ...choice.plan, ...change } }], AT, terms);
+  expect(text.includes('deregistration delay in us-east-1')).toBe(isAdvised);
+});
