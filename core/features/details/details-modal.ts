@@ -62,6 +62,7 @@ export function renderDetailsModal(view: DetailsView): ModalView {
   const messageLink = messageUrl === undefined ? '' : ` · <${messageUrl}|its message and thread>`;
   const blocks = [
     ...packSections(title, [...(view.isOutdated ? ['At its end:'] : []), ...resultLines], 2),
+    ...(isMove(plan) && ended.report?.outage != null ? [context(formatOpenConnectionsNote(plan.from))] : []),
     divider,
     ...(isDrill ? renderChecks(operation) : renderToDos(view)),
   ];
@@ -71,6 +72,9 @@ export function renderDetailsModal(view: DetailsView): ModalView {
   ];
   return renderModalView('operation-details', {}, prefixIfDrill(plan, 'Details'), [...blocks, ...footer]);
 }
+
+const formatOpenConnectionsNote = (from: string): string =>
+  `The downtime is that of new connections. A client with an open connection may have stayed in ${from} for longer.`;
 
 /** Says where the commands that find lost rows are. They stay safe after a later move, because they change only copies. */
 const renderLostRows = ({ operation, promote = operation }: DetailsView): readonly Block[] =>

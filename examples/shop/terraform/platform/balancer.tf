@@ -24,6 +24,7 @@ resource "aws_lb" "this" {
   load_balancer_type = "application"
   subnets            = aws_subnet.public[*].id
   security_groups    = [aws_security_group.balancer.id]
+  client_keep_alive  = 300 # An open connection stays in the old region after a move, by default for an hour.
   depends_on         = [aws_internet_gateway.this]
 }
 

@@ -67,3 +67,7 @@ test('command parsing and help cover `drill`, a bare `report` and application gr
   expect(formatHelp('drill')).toContain('`/dr drill shop live quarterly practice`');
   expect(formatHelp(undefined, 'shop', 'all')).toContain('`/dr promote all`');
 });
+
+test('the Details dialog says that the downtime leaves out open connections', () => {
+  expect(readable(renderDetails(over().operation()))).toMatch(/that of new connections.*stayed in us-east-1/);
+});
