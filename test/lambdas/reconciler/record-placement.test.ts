@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { NO_CREDENTIALS_CODE, unknown } from '../../../core/base/observed.ts';
+import { NO_CREDENTIALS_CODE, NO_RESOURCES_CODE, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getRegionPlacement, type Placement } from '../../../core/plan/placement.ts';
 import { listRegionProbes, summarizeUsers } from '../../../core/plan/users.ts';
@@ -120,6 +120,17 @@ test('a planned move records the loss and the recovery of home once each', () =>
     );
   expect([recorded({}, []), recorded({ home: 'lost' }, [])]).toEqual([[], [data]]);
   expect([recorded({ home: 'lost' }, [lost]), recorded({}, [lost])]).toEqual([[], [{ ...data, isLost: false }]]);
+});
+
+test('home is not recorded as lost while its health check cannot be sent', () => {
+  const placement = placementOf({ seconds: 200, home: 'lost' });
+  const frontDoor = { ...unknown('EMFILE', NO_RESOURCES_CODE), at: placement.at };
+  const regions = { ...placement.regions, [HOME]: { ...getRegionPlacement(placement, HOME), frontDoor } };
+  for (const verdict of ['healthy', 'impaired'] as const) {
+    const operation = approvedOperation([], planned(verdict));
+    const events = listPlacementEvents(operation, shop(), { ...placement, regions }, NO_FINDINGS);
+    expect(events.filter(({ type }) => type !== 'users-observed')).toEqual([]);
+  }
 });
 
 describe('missing credentials for the application’s account', () => {
