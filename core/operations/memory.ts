@@ -29,6 +29,6 @@ export function findMemoryWarnings(config: Fleet): KeyProblem[] {
   if (maxMemory_mb === undefined || maxMemory_mb >= wanted_mb) return [];
   const count = Object.keys(config.applications).length;
   const effect = maxMemory_mb < count * MIN_MEMORY_PER_APPLICATION_MB ? 'minutes late, or not at all' : 'late';
-  const fix = `${count} applications need ${wanted_mb} MB, because Lambda allots CPU by memory. With less, Muster may report an outage ${effect}. Have AWS Support raise the account's limit, and then remove this key`;
+  const fix = `${count} applications need ${wanted_mb} MB, because Lambda allots CPU by memory. With less, Muster may report an outage ${effect}. AWS raises a new account's limit as it is used, or on a support case. Remove this key then`;
   return [{ path: ['deployment', 'maxMemory_mb'], value: maxMemory_mb, fix }];
 }

@@ -18,7 +18,8 @@ interface QueryBatch {
 const acceptingBatches = new Map<string, QueryBatch>();
 
 function openResolver(server: string, timeout_ms: number): QueryBatch['opening'] {
-  // The wait budget enforces the timeout. The Resolver's is longer, because it also counts CPU time.
+  // The wait budget enforces the timeout. The Resolver's is longer, because it also counts CPU time. Node 20 ignores
+  // `maxTimeout`, so there the command line waits at most about 5 s.
   const timeout = Math.ceil(timeout_ms) + MAX_CPU_MS;
   return new Promise((resolve, reject) => {
     dnsSockets

@@ -1,10 +1,13 @@
 import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
 import fs from 'node:fs';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { type AddressInfo, createServer } from 'node:net';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { NO_RESOURCES_CODE, unknown } from '../../../core/base/observed.ts';
 import { evaluateHomeProbes, evaluateHomeSamples } from '../../../core/plan/home.ts';
 import { proposeMethod } from '../../../core/plan/proposal.ts';
 import { queryDns } from '../../../lambdas/aws/query-dns.ts';
+import { sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import { sendWriteRequest } from '../../../lambdas/aws/write-request.ts';
 import { toCallFailure } from '../../../lambdas/base/errors.ts';
 import { HealthObserver } from '../../../lambdas/plan/health-observer.ts';
@@ -49,6 +52,16 @@ test('hanging DNS queries take at most 150 sockets, and a query that waits for o
   expect([openCount, await late]).toEqual([150, ['192.0.2.1']]);
 });
 
+test('an answer that switches protocols frees its socket at the timeout', async () => {
+  const server = createServer((socket) =>
+    socket.resume().end('HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n'),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const url = `http://shop.test:${(server.address() as AddressInfo).port}/`;
+  await expect(sendHttpsRequest('GET', url, '127.0.0.1', 100)).rejects.toThrow('no answer');
+});
+
 describe('when Muster runs out of a resource', () => {
   const SHORTAGE = unknown('Muster ran out of file descriptors (EMFILE)', NO_RESOURCES_CODE);
 
@@ -81,6 +94,22 @@ describe('when Muster runs out of a resource', () => {
     expect(evaluateHomeProbes([probe, { part: 'controlPlane', what: 'RDS', result: 'silent', detail: '' }])).toBe(
       'impaired',
     );
+  });
+
+  test('an armed promote does not take home for silent', async () => {
+    net.ask = () => createError('EMFILE');
+    expect(await new HealthObserver(app, TEN_CHECKS).hasAnswered('home')).toBeUndefined();
+  });
+
+  test('home is not lost while a further entrance is unchecked', async () => {
+    const { home, standby } = app.traffic;
+    const traffic = {
+      ...app.traffic,
+      entrances: [{ record: 'api.example.com', names: [], ipv6: false, home, standby }],
+    } as typeof app.traffic;
+    net.ask = ({ servername }) => createError(servername.startsWith('api.') ? 'EMFILE' : 'ECONNRESET');
+    const probe = await new HealthObserver({ ...app, traffic }, TEN_CHECKS).probeHome();
+    expect(probe).toMatchObject({ result: 'untold', isUnsent: true });
   });
 
   test('no move that loses writes is proposed', () => {
