@@ -1,10 +1,12 @@
+import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { isBeforeGate, isTargetCold, listNoticedSteps } from '../../../core/steps/diagnosis/gate.ts';
 import { isTargetComplete, shouldAwaitCapacity, toNoticedMove } from '../../../core/steps/preflight/gate-assessment.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { decideAtGate, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
+import { decideAtGate, type MoveBlocker, mergeBlockers, PREFLIGHT_VALID_S } from '../blockers.ts';
+import { observeDatabaseBlocker } from './database.ts';
 import { findObjection, type GateScope } from './objection.ts';
 
 type GatedObservation<Observation> =
@@ -38,19 +40,31 @@ export function withGate<Observation, Action, Data>(
       (at) => at === undefined || secondsSince(at, now_ms) > PREFLIGHT_VALID_S,
     );
   };
+  // The replica's status is read even right after `preflight`: that costs one call, and a needless stop costs minutes.
+  const stopsUsersForReplica = ({ operation, state }: StepContext): boolean =>
+    id === 'fence' && needsWritesStopped(operation.plan) && state?.status !== 'paused';
   const isNoticed = (decision: Decision<Action, Data>, { operation, state }: StepContext): boolean => {
     // Check before a forced `fence` ends, even if it stopped nothing, because the standby's workers start next.
     if (decision.do === 'done') return id === 'fence' && operation.plan.forced && state?.waitEndedAt === undefined;
+    // Without services, `fence` asks people to stop the users.
+    if (decision.do === 'pause') return id === 'fence' && decision.options?.isQuestion === true;
     if (decision.do !== 'change' || decision.closesRound !== undefined) return false;
     // In `promote-database`, check only before moving the writer. Users do not notice a new instance in the standby.
     return id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn);
   };
+  const findBlocker = async (context: StepContext, wasClosed: boolean): Promise<MoveBlocker | undefined> =>
+    mergeBlockers(
+      await Promise.all([
+        findObjection(context, scope, wasClosed),
+        id === 'fence' || id === 'promote-database' ? observeDatabaseBlocker(context) : undefined,
+      ]),
+    );
   const toEvents = (note: Note) => [{ type: 'step-noted', by: `step:${id}`, data: { step: id, note } } as const];
   return {
     ...step,
     observe: async (context, previous) => {
       if (findClosedAt(context) !== undefined) {
-        const objection = await findObjection(context, scope, true);
+        const objection = await findBlocker(context, true);
         return objection === undefined ? { gate: 'opening' } : { gate: 'closed', objection };
       }
       const observation = await step.observe(
@@ -59,10 +73,14 @@ export function withGate<Observation, Action, Data>(
           ? { ...previous, observation: previous.observation.observation }
           : undefined,
       );
-      if (!isDue(context) || !isNoticed(step.decide(observation, context), context))
+      if (!(isDue(context) || stopsUsersForReplica(context)) || !isNoticed(step.decide(observation, context), context))
         return { gate: 'open', observation };
+      if (!isDue(context)) {
+        const objection = await observeDatabaseBlocker(context);
+        return objection === undefined ? { gate: 'open', observation } : { gate: 'closed', objection };
+      }
       const stopwatch = startStopwatch();
-      const objection = await findObjection(context, scope, false);
+      const objection = await findBlocker(context, false);
       if (objection !== undefined) return { gate: 'closed', objection };
       return stopwatch.getWaitTime_ms() > MAX_OBSERVATION_AGE_MS ? { gate: 'opening' } : { gate: 'open', observation };
     },

@@ -1,0 +1,95 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { DatabaseObserved } from '../../../../core/aws/topology.ts';
+import { known, unknown } from '../../../../core/base/observed.ts';
+import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
+import type { Operation } from '../../../../core/engine/operation.ts';
+import { fence } from '../../../../core/steps/fence/definition.ts';
+import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
+import { findDatabaseBlocker } from '../../../../lambdas/steps/gate/database.ts';
+import { withGate } from '../../../../lambdas/steps/gate/with-gate.ts';
+import { withReplica } from '../../../../sandbox/world/databases.ts';
+import { approvedOperation, database, members } from '../../../core/fixture.ts';
+import { fakeAws, no } from '../../aws.ts';
+import { ended } from '../fixture.ts';
+import { cluster, healthy, lost } from '../promotion.ts';
+import { createContext, SHOP } from '../promotion-events.ts';
+
+// The statuses of "Viewing DB cluster status" and "Viewing Amazon RDS DB instance status".
+const BACKGROUND = `backing-up configuring-enhanced-monitoring configuring-iam-database-auth configuring-log-exports
+  resetting-master-credentials storage-config-upgrade storage-initialization storage-optimization update-iam-db-auth`.split(
+  /\s+/,
+);
+const DISRUPTIVE = `backtracking cloning-failed converting-to-vpc creating delete-precheck deleting failed failing-over
+  inaccessible-encryption-credentials inaccessible-encryption-credentials-recoverable incompatible-create
+  incompatible-network incompatible-option-group incompatible-parameters incompatible-restore insufficient-capacity
+  maintenance migrating migration-failed modifying moving-to-vpc preparing-data-migration rebooting renaming
+  restore-error starting stopped stopping storage-full upgrade-failed upgrading`.split(/\s+/);
+const STATUSES = ['available', ...BACKGROUND, 'a-new-status', ...DISRUPTIVE];
+
+const AURORA = approvedOperation([], healthy);
+const REPLICA_PLAN = {
+  ...healthy.plan,
+  database: { ...(healthy.plan.database as DatabasePlan), kind: 'rds-replica' },
+} as const;
+const REPLICA: Operation = { ...AURORA, plan: REPLICA_PLAN };
+const isBlocked = (move: Operation, change: Partial<DatabaseObserved>): boolean =>
+  findDatabaseBlocker(move, known(database(change))) !== undefined;
+const showReplica = (status: string, Status = 'replicating'): Partial<DatabaseObserved> => ({
+  status,
+  replica: {
+    instance: { StatusInfos: [{ StatusType: 'read replication', Status }] },
+    homeInstance: undefined,
+    lagPoints: [],
+    replicatedUntil_ms: 0,
+  },
+});
+
+test('users are stopped only for a replica that is available and replicates', () => {
+  expect(STATUSES.filter((status) => !isBlocked(REPLICA, showReplica(status)))).toEqual(['available']);
+  expect(isBlocked(REPLICA, showReplica('available', 'error'))).toBe(true);
+  expect(findDatabaseBlocker(REPLICA, unknown('no answer'))?.why).toContain('cannot read its status (no answer)');
+});
+
+test('a switchover waits for a cluster or its only instance, except during background work', () => {
+  expect(STATUSES.filter((status) => isBlocked(AURORA, { standbyCluster: cluster(status) }))).toEqual(DISRUPTIVE);
+  expect(STATUSES.filter((status) => isBlocked(AURORA, { standbyCluster: cluster('available', status) }))).toEqual(
+    DISRUPTIVE,
+  );
+});
+
+test('a switchover waits for the global cluster and for an unfinished copy', () => {
+  const resyncing = members('home').map((member) => ({ ...member, synchronization: 'pending-resync' }));
+  expect([isBlocked(AURORA, { status: 'upgrading' }), isBlocked(AURORA, { members: resyncing })]).toEqual([true, true]);
+});
+
+const users = lost.facts.users ?? expect.unreachable();
+test.each<[string, Operation, Partial<DatabaseObserved>]>([
+  ['a forced move', approvedOperation([], lost), {}],
+  ['a switchover whose users already fail', { ...AURORA, facts: { ...AURORA.facts, users } }, {}],
+  ['people who have pressed Skip', approvedOperation([ended('preflight', 90, 'skipped')], healthy), {}],
+  ['a switchover that has begun', AURORA, { status: 'switching-over' }],
+  ['a writer that has arrived', AURORA, { members: members('standby') }],
+])('no status delays %s', (_, move, change) => {
+  expect(isBlocked(move, { standbyCluster: cluster('modifying'), ...change })).toBe(false);
+});
+
+test.each<[string, Decision<never, never>]>([
+  ['stops the services', { do: 'change', changes: [] }],
+  ['asks people to stop all writes', { do: 'pause', why: '', options: { isQuestion: true } }],
+])('the replica is read again before the fence %s, even right after preflight', async (_, decision) => {
+  fakeAws({ DescribeDBInstances: no('DBInstanceNotFound') });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const events = [ended('preflight', 100), ended('scale-out', 101)];
+  const context = createContext({ ...healthy, plan: REPLICA_PLAN }, events, 102, withReplica(SHOP));
+  const stopsUsers: Step<null, never> = {
+    definition: fence,
+    getTimeLimit_s: () => 15,
+    atLimit: 'pause',
+    observe: async () => null,
+    decide: () => decision,
+    perform: async () => {},
+  };
+  expect(await withGate(stopsUsers, 'tasks').observe(context)).toMatchObject({
+    objection: { why: 'Users would wait for the database: the replica is gone' },
+  });
+});
