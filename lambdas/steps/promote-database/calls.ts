@@ -31,7 +31,7 @@ export function canCallStillTakeEffect(call: RecordedAct, context: Pick<StepCont
   return call.refusedAt === undefined && getAge_s(call.at, context) < CALL_EFFECT_VISIBLE_WITHIN_S;
 }
 
-const isFailoverShown = ({ failover, status }: DatabaseObserved): boolean =>
+export const isFailoverShown = ({ failover, status }: DatabaseObserved): boolean =>
   failover?.dataLossAllowed ?? status === 'failing-over';
 
 /** Ignores a failover seen before the newest switchover call. AWS accepts that call only if the failover was cancelled. */

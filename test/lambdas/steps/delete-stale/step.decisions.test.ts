@@ -107,6 +107,27 @@ describe('the request to approve a deletion', () => {
     expect(decide({}, events).do).toBe(next);
   });
 
+  test.each<[string, Change]>([
+    ['people have deleted the database', withHome({ status: 'deleting' })],
+    ['the database was created again', withHome({ id: 'cluster-OTHER' })],
+    ['the other database is no longer the writer', { activeDatabase: known(database()) }],
+    ['the snapshot is gone', { snapshot: undefined }],
+  ])('the request is withdrawn if %s', (_, change) => {
+    expect(decide(change, askDeletion(DELETION))).toMatchObject({ do: 'wait', closesRound: 2 });
+  });
+
+  test('a failed read does not withdraw the request', () => {
+    expect(decide({ activeDatabase: unknown('silent') }, askDeletion(DELETION))).not.toHaveProperty('closesRound');
+  });
+
+  test('a request to lose the writes of clients gives way to a new snapshot once they have left', () => {
+    expect(decide(IN_USE, askDeletion(DESPITE_CLIENTS))).not.toHaveProperty('closesRound');
+    expect(decide(USED_AFTER_SNAPSHOT, askDeletion(DESPITE_CLIENTS))).toMatchObject({ closesRound: 2 });
+    expect(actsIn(decide(USED_AFTER_SNAPSHOT, askDeletion(DESPITE_CLIENTS, 'not-needed')))).toMatchObject([
+      { kind: 'take-snapshot' },
+    ]);
+  });
+
   test('renews an outdated deletion approval with the same plan', async () => {
     expect(await deleteStale.replan?.(createContext(APPROVED))).toMatchObject({
       ok: true,

@@ -267,12 +267,16 @@ test('removes the stale tag from an instance that is already the writer', () => 
   expect(decideOn(PROMOTED)).toMatchObject({ outcome: 'adopted', detail: expect.not.stringContaining('address') });
 });
 
-test('a replica’s backup is an obstacle that is known before users are stopped', () => {
-  const seen = copiedUntil(111, { ...REPLICA, DBInstanceStatus: 'backing-up' });
-  const observed = seen.known ? seen.value : expect.unreachable();
-  expect(getMoveRules(PLANNED.plan).findCallObstacle?.(observed, later(110), false)).toEqual({
-    why: 'RDS is backing up the replica',
-    isPermanent: false,
-    isKnownBeforeStop: true,
-  });
+test.each(['backing-up', 'upgrading', 'storage-full'])('no planned promotion is tried in the status %s', (status) => {
+  const seen = { database: copiedUntil(111, { ...REPLICA, DBInstanceStatus: status }), homeFence: undefined };
+  expect(promoteDatabase.decide(seen, createContext(PLANNED, FENCED, 130, APP))).toMatchObject({ do: 'wait' });
+});
+
+test('a replica that reboots before the fence never leads to a forced promotion', () => {
+  const seen = copiedUntil(111, { ...REPLICA, DBInstanceStatus: 'rebooting' });
+  const rebooting = seen.known ? known({ ...seen.value, failover: { status: 'pending' } }) : seen;
+  const decide = (events: History) =>
+    promoteDatabase.decide({ database: rebooting, homeFence: undefined }, createContext(PLANNED, events, 1_500, APP))
+      .do;
+  expect([decide([SCALED]), decide(FENCED)]).toEqual(['wait', 'ask']);
 });
