@@ -28,6 +28,7 @@ import {
   lacksConfirmedFence,
   listDoubledWorkers,
 } from '../steps/fence/verdict.ts';
+import { getExecutedPlan } from '../steps/promote-database/executed-plan.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
@@ -176,7 +177,7 @@ export function listFollowUps(
       // Muster refuses a reprotect while another operation runs.
       ...(intentHolder && newestFirst[0]?.ended && describeStaleDatabase(intentHolder, deployedApp)),
       ...(standbyCommands.length > 0 && { commands: standbyCommands }),
-      ...(intentHolder?.plan.forced && leavesOldWriter(intentHolder.plan) && { hasOldWriter: true }),
+      ...(intentHolder?.plan.forced && leavesOldWriter(getExecutedPlan(intentHolder)) && { hasOldWriter: true }),
     })),
   ];
   const dismissals = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
@@ -242,14 +243,15 @@ function listManualStops(move: Operation): readonly string[] {
   ];
 }
 
-function describeStaleDatabase({ application, plan }: Operation, deployedApp: ApplicationConfig | undefined) {
+function describeStaleDatabase(move: Operation, deployedApp: ApplicationConfig | undefined) {
+  const plan = getExecutedPlan(move);
   const { oldDatabaseAfterMove, standbyCommands } = getMoveRules(plan);
   if (oldDatabaseAfterMove !== 'stale') return undefined;
   const mayReplaceNow = deployedApp && 'replaceStandby' in deployedApp.database && deployedApp.database.replaceStandby;
   return {
-    reprotectCommand: formatRequestCommand('reprotect', application),
+    reprotectCommand: formatRequestCommand('reprotect', move.application),
     ...(!isMoveFromHome(plan) && { isStandbyStale: true as const }),
-    ...(standbyCommands.length > 0 && !mayReplaceNow && { howToCommand: `/dr status ${application} details` }),
+    ...(standbyCommands.length > 0 && !mayReplaceNow && { howToCommand: `/dr status ${move.application} details` }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { isWritingToOldDatabase, listUserObservations } from '../../engine/users.ts';
+import { listUserObservations } from '../../engine/users.ts';
+import { isWritingToOldDatabase } from '../../steps/verify/detached-database.ts';
 import { needsOwnMessage } from './own-message.ts';
 import { describeRemainingOutage, describeUsers, type UsersStatement } from './users.ts';
 

@@ -1,9 +1,9 @@
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { listUserObservations, wasOldDatabaseWritten } from '../../engine/users.ts';
+import { listUserObservations } from '../../engine/users.ts';
 import { lacksConfirmedFence } from '../fence/verdict.ts';
-import { isStandbyDetachedBy } from '../verify/detached-database.ts';
+import { isStandbyDetachedBy, wasOldDatabaseWritten } from '../verify/detached-database.ts';
 
 /**
  * Returns whether users have reached the target before the traffic switch, and can return to a stale database until that

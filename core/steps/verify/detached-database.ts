@@ -2,8 +2,11 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { findIntentHolder } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import { listUserObservations } from '../../engine/users.ts';
+import type { UsersObserved } from '../../plan/users.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
+import { getExecutedPlan } from '../promote-database/executed-plan.ts';
 
 /**
  * Returns whether this operation has detached the standby's cluster, or has found it detached. The plan counts only
@@ -32,3 +35,12 @@ export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): b
     hasPassed(getMilestones(intentHolder).writeVerified_ms)
   );
 }
+
+/** Returns whether these users still write to the source region's database, which the move has replaced as the writer. */
+export const isWritingToOldDatabase = (move: Operation, { regions, writer }: UsersObserved): boolean =>
+  getMoveRules(getExecutedPlan(move)).oldDatabaseAfterMove === 'stale' &&
+  writer === move.plan.to &&
+  regions.includes(move.plan.from);
+
+export const wasOldDatabaseWritten = (operation: Operation): boolean =>
+  listUserObservations(operation).some((users) => isWritingToOldDatabase(operation, users));
