@@ -1,9 +1,14 @@
+import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { DELETIONS } from '../deletions.ts';
 import { movesUsers } from '../stage.ts';
 import type { Rule } from './rule.ts';
 
 /** AWS shows these faults to anyone who asks. */
 const FORESEEABLE = [...Object.keys(DELETIONS), 'safety-rule'];
+
+/** How long RDS may take to show a move. */
+const READ_DELAY_S = 30;
 
 /** Rules that require Muster to detect foreseeable problems before the point of no return. */
 export const FORESIGHT: Readonly<Record<string, Rule>> = {
@@ -25,6 +30,26 @@ export const FORESIGHT: Readonly<Record<string, Rule>> = {
         if (fault !== undefined && !isHarmless) fail(`the ${plan.kind} has begun despite ${fault}`);
         if (setup['longDrain'] === true && stage.faults.size === 0)
           fail(`the ${plan.kind} has begun despite a long drain`);
+      },
+    };
+  },
+  /** A failover gets its time before Muster calls a detach, which AWS might accept. */
+  'spares-running-failover': ({ stage, world, app, fail }) => {
+    const kind = getDatabaseKind(app);
+    let startedAt_ms = Number.NEGATIVE_INFINITY;
+    let wasMoving = false;
+    return {
+      onSample: () => {
+        const isMoving = stage.findOpenOperation(app)?.plan.forced === true && kind.isWriterMoving(app, world);
+        if (isMoving && !wasMoving) startedAt_ms = stage.now_ms();
+        wasMoving = isMoving;
+      },
+      onChange: (call) => {
+        if (call.action !== 'RemoveFromGlobalCluster' || !kind.isNamedBy(app, call) || !wasMoving) return undefined;
+        const age_s = Math.round((stage.now_ms() - startedAt_ms) / 1000);
+        const isEarly = age_s > READ_DELAY_S && age_s < getDatabaseRules(app.config).stuckAfter_s - READ_DELAY_S;
+        if (isEarly && kind.isWriterMoving(app, world)) fail(`Muster calls a detach ${age_s} s after a failover began`);
+        return undefined;
       },
     };
   },

@@ -75,7 +75,14 @@ const AURORA_GLOBAL: DatabaseKind<DatabaseSite<'aurora-global'>> = {
     'rds:RemoveFromGlobalCluster': 'detach',
   },
   deletions: ['rds:RemoveFromGlobalCluster', 'rds:DeleteDBInstance', 'rds:DeleteDBCluster', 'rds:DeleteGlobalCluster'],
-  faults: ['aurora-cancels', 'aurora-hangs', 'no-instance-capacity', 'hand:switchover'],
+  faults: [
+    'aurora-cancels',
+    'aurora-hangs',
+    'aurora-refuses',
+    'late-failover',
+    'no-instance-capacity',
+    'hand:switchover',
+  ],
   staysWritable: false,
   isNamedBy: ({ config }, { input }) => input['GlobalClusterIdentifier'] === config.database.globalCluster,
   findWriter: (site) => {
