@@ -6,6 +6,7 @@ import { isMove } from '../plan/plan.ts';
 import { summarizeUsers, type UnverifiedMove } from '../plan/users.ts';
 import { findIntendedRegion } from './intent.ts';
 import type { Operation } from './operation.ts';
+import { findPartnerWait, hasMoveBegun } from './partner-wait.ts';
 import { getApprovedApp } from './terms.ts';
 import { mayReachSecondWriter } from './test-write.ts';
 
@@ -26,7 +27,7 @@ export function decideRoutineWrite(
   newestFirst: readonly Operation[],
   home: string,
 ): 'send' | 'keep-last' | 'skip' {
-  const move = newestFirst.find(isLeavingRegion);
+  const move = newestFirst.find((operation) => isLeavingRegion(operation) && !isWaitingInSource(operation));
   if (move === undefined) {
     const intended = findIntendedRegion(newestFirst) ?? home;
     // The last failback may name a former home.
@@ -38,6 +39,18 @@ export function decideRoutineWrite(
   const isRouteSafe = !listPossibleUserRegions(placement).includes(plan.from) || mayOldRegionWrite(move, placement);
   if (hasWriterArrived && isRouteSafe && !mayReachSecondWriter(placement, plan.to)) return 'send';
   return steps.has('verify') ? 'skip' : 'keep-last';
+}
+
+/** Returns whether a planned move waits for a partner or for stalled tasks, while its source region serves as usual. */
+const isWaitingInSource = (move: Operation): boolean =>
+  !move.plan.forced &&
+  move.plan.database.choice === undefined &&
+  (findPartnerWait(move) !== undefined || isScaleOutStalled(move)) &&
+  !hasMoveBegun(move);
+
+function isScaleOutStalled({ steps }: Operation): boolean {
+  const { progress, status } = steps.get('scale-out') ?? {};
+  return status === 'paused' || (status === 'running' && progress?.isStalled === true);
 }
 
 /** After a switchover, the old region writes to the new writer. A failback may leave users in both regions. */

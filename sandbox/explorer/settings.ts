@@ -7,7 +7,6 @@ import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
 import { withBothRegions } from '../rehearsal/scenarios/both-regions.ts';
 import { withDrivers } from '../rehearsal/scenarios/count-drivers.ts';
 import { withListener } from '../rehearsal/scenarios/fence.ts';
-import { GROUP_WAVES, withGroup } from '../rehearsal/scenarios/groups.ts';
 import { withIsolation } from '../rehearsal/scenarios/isolation.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
 import { withSteps } from '../rehearsal/scenarios/own-steps.ts';
@@ -28,6 +27,7 @@ import { CLOSED_SETTINGS } from './closed-settings.ts';
 import { DEPLOYMENT_SETTINGS } from './deployment-settings.ts';
 import { DRILL_SETTINGS, withoutScaleOut } from './drill-settings.ts';
 import { ENTRANCE_SETTINGS } from './entrance-settings.ts';
+import { GROUP_SETTINGS } from './group-settings.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { MODE_SETTINGS } from './mode-settings.ts';
 import { createNeighbour } from './neighbour.ts';
@@ -94,14 +94,7 @@ const defineOwnAnswers = (key: keyof OwnAnswers, ...more: readonly (keyof typeof
  * nothing.
  */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
-  /**
-   * Groups the shop with two copies of the default shop. People promote the group, and run other operations on the shop
-   * alone.
-   */
-  group: define<'none' | keyof typeof GROUP_WAVES>({
-    values: [...NO_PARTS, ...NO_PARTS, 'one-wave', 'shop-first', 'shop-last'],
-    configure: (config, value) => (value === 'none' ? config : withGroup(GROUP_WAVES[value])(config)),
-  }),
+  ...GROUP_SETTINGS,
   database: define({
     values: ['global', 'cluster', 'none'],
     configure: inShop(({ database }, value) => ({

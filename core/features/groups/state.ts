@@ -7,6 +7,7 @@ import { hasReachedGoal } from '../../engine/goal-state.ts';
 import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups.ts';
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { findPartnerWait } from '../../engine/partner-wait.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listNextActions, type NextAction } from '../../slack/messages/next-action.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
@@ -65,6 +66,8 @@ function formatMemberState(member: Operation, config: Config, now: string): stri
   if (phase.phase === 'ended') return 'Moved, NOT verified';
   const [nextAction] = listNextActions(member);
   if (nextAction !== undefined) return STATE_TEXT_BY_NEXT_ACTION[nextAction.kind];
+  const wait = findPartnerWait(member);
+  if (wait !== undefined) return `Waiting for ${wait.partner}, which shares a database`;
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 

@@ -1,14 +1,23 @@
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
 import { findOpenVetoWindow } from '../../engine/armed.ts';
+import { formatSeparation } from '../../engine/format/partners.ts';
 import { formatDuration, getElapsed_s, getStepTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { findPartnerWait, findSeparation } from '../../engine/partner-wait.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
 export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'asking' || phase === 'paused';
 
 /** Returns what an operation does or waits for now, in a few words that follow its name. Pure. */
 export function formatPhase(operation: Operation, phase: Phase, now: string): string {
+  const separation = findSeparation(operation);
+  const wait = phase.phase === 'running' ? findPartnerWait(operation) : undefined;
+  const text = wait?.says ?? formatOwnPhase(operation, phase, now);
+  return separation === undefined ? text : `${text}. ${formatSeparation(separation)}`;
+}
+
+function formatOwnPhase(operation: Operation, phase: Phase, now: string): string {
   const formatElapsed = (at: string): string => `for ${formatDuration(getElapsed_s(at, now))}`;
   switch (phase.phase) {
     case 'starting':

@@ -53,5 +53,6 @@ export async function applyHold(
     const result = await replanAndAsk(step, deps, context, hold.why, operation.plan.from);
     if (result !== undefined) return result;
   }
-  return undefined;
+  const replanReason = step.findReplanReason?.(context);
+  return replanReason === undefined ? undefined : replanAndAsk(step, deps, context, replanReason);
 }

@@ -2,6 +2,7 @@ import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { findPartnerWait } from '../../../core/engine/partner-wait.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { needsRoute53 } from '../../world/kinds/traffic.ts';
 import { getNormalCapacity } from '../../world/seed-services.ts';
@@ -12,7 +13,15 @@ import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
 import { countRunning, isWritingAstray } from '../truth.ts';
 import { lacksWriteForwarding } from '../write-forwarding.ts';
-import { hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule, SAMPLE_EVERY_MS } from './rule.ts';
+import {
+  hasSkipped,
+  isApprovedMove,
+  isWaitingForPeople,
+  plannedAt_ms,
+  type Rule,
+  requestedAt_ms,
+  SAMPLE_EVERY_MS,
+} from './rule.ts';
 
 /** While a planned failback prepares home, no answer of people could serve users sooner. */
 const canMoveUsers = (operation: Operation | undefined): operation is Operation =>
@@ -138,6 +147,9 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const call = world.ownCalls.findLast(
         (one) => one.operation === operation.id && one.do === 'run' && `own-${one.point}` === paused.step,
       );
+      // People have left a partner without a move.
+      const partner = world.applications.find(({ name }) => name === findPartnerWait(operation)?.partner);
+      if (partner !== undefined && isLeftWithoutMove(stage.findOpenOperation(partner), stage.now_ms())) return;
       // The earlier application answers for its own pause.
       if (
         paused.pause?.cause === 'wave' ||
@@ -211,3 +223,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     },
   }),
 };
+
+/** A paused step may need a minute to notice a partner's new request. */
+const isLeftWithoutMove = (move: Operation | undefined, now_ms: number): boolean =>
+  move === undefined || move.abort !== undefined || now_ms - requestedAt_ms(move) < 70_000;

@@ -9,6 +9,8 @@ import type { RegionalServices } from '../services.ts';
 export interface Site<Part = unknown> {
   readonly config: ApplicationConfig & Part;
   readonly services: RegionalServices;
+  /** The other applications whose databases the tasks' variables name. */
+  readonly databaseOwners?: readonly ApplicationConfig[];
 }
 
 export type DatabaseSite<K extends DatabaseConfig['kind']> = Site<{

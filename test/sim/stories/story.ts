@@ -11,6 +11,7 @@ import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 import { watchInvariants } from '../../../sandbox/rehearsal/invariants/watch.ts';
 import { START_MS, WARM_UP_MS } from '../../../sandbox/rehearsal/rehearse.ts';
 import { listUserRegions } from '../../../sandbox/rehearsal/user-regions.ts';
+import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { createWorld } from '../../../sandbox/world/world.ts';
 import { VirtualClock } from '../../../simulator/clock.ts';
 import { fieldsOf } from '../../../simulator/slack/inputs.ts';
@@ -29,6 +30,8 @@ interface StoryOptions {
   readonly seed?: string;
   /** The explorer's settings of the simulated account, such as `{ replica: 'postgres' }`. */
   readonly setup?: Setup;
+  /** Further changes to the simulated account. */
+  readonly changes?: SeedChanges;
   /** The configuration that `world.updates.deploy` deploys. */
   readonly redeploys?: (config: Config) => Config;
 }
@@ -146,11 +149,17 @@ export class Story extends Stage {
 export async function tellStory(
   config: Config,
   tell: (story: Story) => Promise<void>,
-  { seed = process.env['SEED'] ?? '1', setup = {}, redeploys }: StoryOptions = {},
+  { seed = process.env['SEED'] ?? '1', setup = {}, changes, redeploys }: StoryOptions = {},
 ): Promise<Failure[]> {
   const loaded = await loadWithDirectTransport(config, { name: 'story', ...(redeploys && { redeploys }) });
   const clock = new VirtualClock(START_MS);
-  const world = createWorld({ ...loaded, seed, changes: buildSeedChanges(setup), clock, isWatched: true });
+  const world = createWorld({
+    ...loaded,
+    seed,
+    changes: { ...buildSeedChanges(setup), ...changes },
+    clock,
+    isWatched: true,
+  });
   prepareWorld(world, setup);
   const invariants = watchInvariants(world);
   await clock.run({ until: () => false, limit_ms: START_MS + WARM_UP_MS });
