@@ -1,6 +1,7 @@
 import { isPausedBeforeMove, type StepState } from '../../engine/folds/steps.ts';
 import { type Block, context } from '../../engine/format/block-kit.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { findPartnerWait } from '../../engine/partner-wait.ts';
 import { ASK_AFTER_STALL_S } from '../../engine/stall.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
@@ -12,6 +13,9 @@ const DIALOG_HINT = 'Each button shows its effect before it acts.';
 
 /** Returns what Skip does. Empty if the step cannot be skipped. */
 export function explainSkip(operation: Operation, state: StepState): readonly string[] {
+  const wait = findPartnerWait(operation);
+  if (wait?.isQuestion && wait.step === state.step && state.pause?.cause === 'gate')
+    return [`*Skip* moves to ${operation.plan.to} without ${wait.partner}. Writes may then fail.`];
   const effect = formatSkipEffect(state, operation.plan, getApprovedApp(operation));
   return effect === undefined ? [] : [`*Skip* ${effect}`];
 }

@@ -25,7 +25,7 @@ test('a failback asks its second question only after its partner’s rebuild', (
   playPartners(buildTwoUsers(['replica', 'ecs', 'stop']), async (partners, story) => {
     await partners.promoteAll();
     await partners.expectArrival(STANDBY);
-    await story.wait(16);
+    await story.wait(3);
     partners.failed_min = 0;
     await story.ask('failback shop');
     await story.ask('failback blog');

@@ -11,6 +11,7 @@ test('an outage during the wait pages people, and its question ends once the par
     await partners.fail('shop', HOME);
     expect(await partners.awaitPause('shop')).toBe(QUESTION);
     await partners.waitUntil(() => story.pages.some((page) => page.includes('shop waits for blog')), 4);
+    expect(story.readSlack()).toContain(`*Skip* moves to ${STANDBY} without blog. Writes may then fail.`);
     heal();
     await partners.expectArrival(STANDBY);
   }));
@@ -49,7 +50,7 @@ test('both partners ask for a forced move if home is lost during the wait', () =
 test('the question about an aborted partner gives way to a forced move if home is lost', () =>
   playPartners(buildTwoDatabases(), async (partners, story) => {
     await partners.promoteStalled('shop');
-    await partners.decide('abort shop');
+    await story.look('abort shop');
     expect(await partners.awaitPause('blog')).toContain(`shop shares a database and stays in ${HOME}`);
     expect(partners.failed_min).toBe(0);
     story.setHomeServes(false);
