@@ -3,9 +3,13 @@ import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { approve, measureWrites } from './steps.ts';
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+async function play(
+  words: readonly Word[],
+  tell: (story: Story) => Promise<void>,
+  setup: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const shape = buildShape(['replica', 'ecs', 'record', ...words]);
-  expect(await tellStory(shape, tell, { setup: { replica: 'postgres' } })).toEqual([]);
+  expect(await tellStory(shape, tell, { setup: { replica: 'postgres', ...setup } })).toEqual([]);
 }
 
 test('workers-home: workers are named and paged for if home returns with silent APIs', { tags: 'core' }, () =>
@@ -49,3 +53,23 @@ test('users whom a health check has moved do not return to the old database whil
     await story.wait(4);
     expect(story.listOperations()[0]?.ended?.outcome).toBe('succeeded');
   }));
+
+test('a failback that meets a load balancer’s change of addresses is not refused for two writers', () =>
+  play(
+    [],
+    async (story) => {
+      story.setHomeServes(false);
+      await story.wait(1);
+      await story.run('promote shop');
+      story.setHomeServes(true);
+      await story.wait(3);
+      // The addresses change every 15 minutes, and the resolvers' caches follow within 90 s.
+      await story.wait(15 - ((story.now_ms() / 60_000) % 15));
+      const answers: string[] = [];
+      for (let nth = 0; nth < 5; nth += 1) answers.push(await story.look('failback shop'));
+      expect(answers.join()).toContain('cannot tell whether users of shop still reach us-east-2');
+      expect(`${answers.join()} ${story.readSlack()}`).not.toMatch(/two writers/i);
+      expect(answers.at(-1)).toContain('This is a REAL failback');
+    },
+    { lookups: 'rotating' },
+  ));
