@@ -1,12 +1,11 @@
 import type { Config, KeyProblem } from '../base/config/schema.ts';
-import type { FunctionSpec } from './functions.ts';
 
 /** The functions that process all applications in one invocation. Their memory grows with the number of applications. */
 const FLEET_FUNCTIONS = ['watch', 'reconciler', 'command', 'readiness'];
 /** Memory buys CPU. Confirming an outage takes the watch about 0.5 s of a vCPU for each application, so 7 s at this size. */
 const MEMORY_PER_APPLICATION_MB = 128;
 /** The memory size at which a function gets one full vCPU (Lambda developer guide, "Configure Lambda function memory"). */
-export const ONE_CORE_MEMORY_MB = 1_769;
+const ONE_CORE_MEMORY_MB = 1_769;
 
 type Fleet = Pick<Config, 'applications' | 'deployment'>;
 
@@ -14,7 +13,10 @@ const getFleetMemory_mb = ({ applications }: Fleet): number =>
   Math.min(Object.keys(applications).length * MEMORY_PER_APPLICATION_MB, ONE_CORE_MEMORY_MB);
 
 /** Returns the size at which a function is deployed. `config` must have the applications of all accounts. */
-export function chooseMemory_mb({ name, memory_mb }: Pick<FunctionSpec, 'name' | 'memory_mb'>, config: Fleet): number {
+export function chooseMemory_mb(
+  { name, memory_mb }: { readonly name: string; readonly memory_mb: number },
+  config: Fleet,
+): number {
   const wanted_mb = FLEET_FUNCTIONS.includes(name) ? Math.max(memory_mb, getFleetMemory_mb(config)) : memory_mb;
   return Math.min(wanted_mb, config.deployment.maxMemory_mb ?? wanted_mb);
 }
