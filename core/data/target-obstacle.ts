@@ -8,9 +8,10 @@ import { getMoveRules, isWriterMove, needsWritesStopped } from './kinds.ts';
 export function findPlannedPromotionObstacle(
   plan: { readonly database: DatabasePlanOrNone },
   database: Observed<DatabaseObserved> | undefined,
+  doUsersFail = false,
 ): string | undefined {
   if (!isWriterMove(plan) || plan.database.method !== 'switchover' || database === undefined) return undefined;
   if (!database.known) return needsWritesStopped(plan) ? `Muster cannot read its status (${database.why})` : undefined;
   const isPromoted = getWriterKind(database.value, plan.database.targetArn) !== undefined;
-  return isPromoted ? undefined : getMoveRules(plan).findTargetObstacle?.(database.value);
+  return isPromoted ? undefined : getMoveRules(plan).findTargetObstacle?.(database.value, doUsersFail);
 }

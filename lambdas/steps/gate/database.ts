@@ -24,7 +24,8 @@ export function findDatabaseBlocker(
   operation: Operation,
   database: Observed<DatabaseObserved> | undefined,
 ): MoveBlocker | undefined {
-  const obstacle = needsDatabaseCheck(operation) ? findPlannedPromotionObstacle(operation.plan, database) : undefined;
+  if (!needsDatabaseCheck(operation)) return undefined;
+  const obstacle = findPlannedPromotionObstacle(operation.plan, database, isRescueMove(operation));
   return obstacle === undefined
     ? undefined
     : { why: `Users would wait for the database: ${obstacle}`, isTransient: true };

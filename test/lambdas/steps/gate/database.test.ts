@@ -16,14 +16,12 @@ import { createContext, SHOP } from '../promotion-events.ts';
 
 // The statuses of "Viewing DB cluster status" and "Viewing Amazon RDS DB instance status".
 const BACKGROUND = `backing-up configuring-enhanced-monitoring configuring-iam-database-auth configuring-log-exports
-  resetting-master-credentials storage-config-upgrade storage-initialization storage-optimization update-iam-db-auth`.split(
-  /\s+/,
-);
+  resetting-master-credentials storage-initialization storage-optimization update-iam-db-auth`.split(/\s+/);
 const DISRUPTIVE = `backtracking cloning-failed converting-to-vpc creating delete-precheck deleting failed failing-over
   inaccessible-encryption-credentials inaccessible-encryption-credentials-recoverable incompatible-create
   incompatible-network incompatible-option-group incompatible-parameters incompatible-restore insufficient-capacity
   maintenance migrating migration-failed modifying moving-to-vpc preparing-data-migration rebooting renaming
-  restore-error starting stopped stopping storage-full upgrade-failed upgrading`.split(/\s+/);
+  restore-error starting stopped stopping storage-config-upgrade storage-full upgrade-failed upgrading`.split(/\s+/);
 const STATUSES = ['available', ...BACKGROUND, 'a-new-status', ...DISRUPTIVE];
 
 const AURORA = approvedOperation([], healthy);
@@ -63,6 +61,11 @@ test('a switchover waits for the global cluster and for an unfinished copy', () 
 });
 
 const users = lost.facts.users ?? expect.unreachable();
+test('in an outage, the only background work that delays a replica is a backup', () => {
+  const rescue = { ...REPLICA, facts: { ...REPLICA.facts, users } };
+  expect(STATUSES.filter((status) => isBlocked(rescue, showReplica(status)))).toEqual(['backing-up', ...DISRUPTIVE]);
+});
+
 test.each<[string, Operation, Partial<DatabaseObserved>]>([
   ['a forced move', approvedOperation([], lost), {}],
   ['a switchover whose users already fail', { ...AURORA, facts: { ...AURORA.facts, users } }, {}],
