@@ -1,14 +1,11 @@
 import { loadMachines } from '../cli/artifacts.ts';
 import type { Audit } from '../cli/audit/result.ts';
 import { openSimulatedAccount, REGIONS, ZONE_ID } from '../sandbox/audit/account.ts';
-import type { World } from '../sandbox/world/world.ts';
 import { buildCli } from '../scripts/build-cli.ts';
 import { measurePeakMemory } from './peak-memory.ts';
+import { addUnrelatedRecords } from './unrelated-records.ts';
 
 export const UNRELATED_RECORDS = 2_000;
-const RECORDS_PER_BATCH = 500;
-/** Route 53 takes 100 changes a second. */
-const BATCH_PAUSE_MS = 5_000;
 
 export interface AuditLoad {
   readonly ready: number;
@@ -28,7 +25,7 @@ export async function measureAudit(count: number): Promise<AuditLoad> {
     hasRates: true,
   });
   try {
-    await addUnrelatedRecords(world);
+    await addUnrelatedRecords(world, ZONE_ID, UNRELATED_RECORDS);
     const [callsBefore, start_ms] = [world.calls.length, Date.now()];
     const urls = [...standbyUrls].map(([name, url]) => `--standby-url=${name}=${url}`);
     const args = [
@@ -54,26 +51,5 @@ export async function measureAudit(count: number): Promise<AuditLoad> {
     };
   } finally {
     await close();
-  }
-}
-
-/** They share the zone of the applications, so each listing of that zone pays for them. */
-async function addUnrelatedRecords({ endpoint, clock }: World): Promise<void> {
-  for (let first = 0; first < UNRELATED_RECORDS; first += RECORDS_PER_BATCH) {
-    if (first > RECORDS_PER_BATCH) await clock.sleep(BATCH_PAUSE_MS);
-    const Changes = Array.from({ length: RECORDS_PER_BATCH }, (_, index) => ({
-      Action: 'CREATE',
-      ResourceRecordSet: {
-        Name: `host-${first + index}.example.com`,
-        Type: 'CNAME',
-        TTL: 300,
-        ResourceRecords: [{ Value: `site-${first + index}.example.net` }],
-      },
-    }));
-    const input = { HostedZoneId: ZONE_ID, ChangeBatch: { Changes } };
-    await endpoint.invoke('us-east-1', 'route-53', 'ChangeResourceRecordSets', input, {
-      name: 'seed',
-      region: undefined,
-    });
   }
 }

@@ -6,12 +6,16 @@ import { buildConfigured } from '../scripts/build.ts';
 import { type BundleReport, bundleReport } from './bundles.ts';
 import { bundlesText } from './bundles-text.ts';
 import { type ColdStart, type Contender, coldStart } from './cold-start.ts';
+import { measureCases, parseCases } from './lambda/cases.ts';
+import { formatResults } from './lambda/results.ts';
 import { formatLostRows, measureLostRows } from './lost-rows.ts';
 import { ordersText, plannedOrders } from './orders.ts';
 import { formatPage, measurePage } from './page.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
-const USAGE = 'usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote|scale [--json]';
+const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote|scale [--json]
+       npm run -s bench -- lambda [CASE ...] [--json]
+A case is [promote:|readiness:]APPLICATIONSxENTRANCES[@MAX_MEMORY_MB], such as 36x6 or promote:2x1@512.`;
 const ROUNDS = 45;
 /** There are four times as many to load as contenders, and less to tell apart. */
 const BUNDLE_ROUNDS = 15;
@@ -58,7 +62,19 @@ function ratio(one: Contender, other: Contender): number {
   return Math.round((one.spread_ms.median / other.spread_ms.median) * 100) / 100;
 }
 
-async function measured(what: string | undefined, json: boolean): Promise<string | undefined> {
+async function measured(
+  what: string | undefined,
+  operands: readonly string[],
+  json: boolean,
+): Promise<string | undefined> {
+  if (what === 'lambda') {
+    const cases = parseCases(operands);
+    if (cases === undefined) return undefined;
+    const results = await measureCases(cases);
+    if (results.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
+    return json ? JSON.stringify(results) : formatResults(results);
+  }
+  if (operands.length > 0) return undefined;
   if (what === 'cold-start') {
     const result = await coldStart(ROUNDS);
     return json ? JSON.stringify(figures(result)) : table(result);
@@ -102,7 +118,8 @@ async function deployedBundles(): Promise<BundleReport> {
 }
 
 const [what, ...flags] = process.argv.slice(2);
-const text = flags.some((flag) => flag !== '--json') ? undefined : await measured(what, flags.includes('--json'));
+const operands = flags.filter((flag) => flag !== '--json');
+const text = await measured(what, operands, flags.includes('--json'));
 if (text === undefined) {
   console.error(USAGE);
   process.exitCode = 2;

@@ -6,6 +6,7 @@ import type { RecordedPlacement } from '../core/engine/placement-history.ts';
 import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { createWorld, type World } from '../sandbox/world/world.ts';
 import { VirtualClock } from '../simulator/clock.ts';
+import { chargeCpuByMemory } from '../simulator/lambda/conditions.ts';
 import { FLEET_HOME } from './fleet.ts';
 
 /** The quiet minutes include the daily archive, the hourly readiness and three rounds of replication checks. */
@@ -18,7 +19,7 @@ export interface FunctionLoad {
   readonly runs: number;
   readonly callsPerRun: number;
   readonly throttledCalls: number;
-  /** Simulated: the time for which it waits. Computing takes none. */
+  /** Simulated: its waiting, and the CPU time of its requests. */
   readonly longest_s: number;
   readonly limit_s: number;
 }
@@ -43,6 +44,7 @@ export async function runFleet(
   const clock = new VirtualClock(start_ms);
   const artifacts = await loadArtifacts(config, 'direct');
   const world = createWorld({ config, seed: '1', clock, artifacts, isWatched: true, isStill: true });
+  chargeCpuByMemory(world.lambda.conditions);
   const pass = async (minutes: number): Promise<void> => {
     for (let minute = 0; minute < minutes; minute += 1) {
       world.touch();

@@ -3,10 +3,13 @@ import { parseConfig } from '../core/config/parse.ts';
 import { requireValidConfig } from '../infra/config-file.ts';
 
 export const FLEET_HOME = 'us-east-2';
-const STANDBY = 'us-west-2';
+export const FLEET_STANDBY = 'us-west-2';
+export const FLEET_ZONE_ID = 'Z0123456789ABC';
 
 interface FleetOptions {
   readonly deployment?: object;
+  /** The number of entrances of each application. */
+  readonly entrances?: number;
   /** Returns keys that replace or add to those of the application. */
   readonly changeApplication?: (name: string) => object;
 }
@@ -14,7 +17,7 @@ interface FleetOptions {
 /** Returns a company's configuration: applications with Aurora, two ECS services and the strategy `record`. */
 export function buildFleet(
   count: number,
-  { deployment = { resourcePrefix: 'prod-' }, changeApplication }: FleetOptions = {},
+  { deployment = { resourcePrefix: 'prod-' }, entrances = 1, changeApplication }: FleetOptions = {},
 ): Config {
   const names = Array.from({ length: count }, (_, index) => `billing-${String(index + 1).padStart(3, '0')}`);
   const file = {
@@ -29,7 +32,7 @@ export function buildFleet(
       ]),
     ),
     applications: Object.fromEntries(
-      names.map((name) => [name, { ...buildApplication(name), ...changeApplication?.(name) }]),
+      names.map((name) => [name, { ...buildApplication(name, entrances), ...changeApplication?.(name) }]),
     ),
   };
   return requireValidConfig(parseConfig(JSON.stringify(file)), 'muster.yaml');
@@ -39,14 +42,20 @@ export const useReadReplica = (name: string): object => ({
   database: { kind: 'rds-replica', home: `prod-${name}-db`, standby: `prod-${name}-replica`, maxLoss_s: 60 },
 });
 
-const buildApplication = (name: string): object => ({
+const buildEntrance = (name: string): object => ({
+  record: `${name}.example.com`,
+  home: { target: `${name}-123456.${FLEET_HOME}.elb.amazonaws.com` },
+  standby: { target: `${name}-654321.${FLEET_STANDBY}.elb.amazonaws.com` },
+});
+
+const buildApplication = (name: string, entrances: number): object => ({
   home: FLEET_HOME,
-  standby: STANDBY,
+  standby: FLEET_STANDBY,
   database: {
     kind: 'aurora-global',
     globalCluster: `prod-${name}-global`,
     home: `prod-${name}-${FLEET_HOME}`,
-    standby: `prod-${name}-${STANDBY}`,
+    standby: `prod-${name}-${FLEET_STANDBY}`,
     maxLoss_s: 60,
     writesThrough: 'global',
   },
@@ -60,10 +69,14 @@ const buildApplication = (name: string): object => ({
   })),
   traffic: {
     strategy: 'record',
-    record: `${name}.example.com`,
-    hostedZoneId: 'Z0123456789ABC',
-    home: { target: `${name}-123456.${FLEET_HOME}.elb.amazonaws.com` },
-    standby: { target: `${name}-654321.${STANDBY}.elb.amazonaws.com` },
+    hostedZoneId: FLEET_ZONE_ID,
+    ...buildEntrance(name),
+    ...(entrances > 1 && {
+      entrances: Array.from({ length: entrances - 1 }, (_, index) => ({
+        ...buildEntrance(`e${index}-${name}`),
+        healthUrl: `https://e${index}-${name}.example.com/health`,
+      })),
+    }),
   },
   verify: { healthUrl: `https://${name}.example.com/health`, writeUrl: `https://${name}.example.com/health/write` },
 });

@@ -56,7 +56,7 @@ export function formatScale(rows: readonly ScaleRow[]): string {
   ];
   return [
     'Applications with Aurora, two ECS services, the strategy record and deployment.resourcePrefix.',
-    'Simulated with seed 1. Times count waiting, and take computing as zero.',
+    'Simulated with seed 1. Times count waiting, and CPU time for each request according to the memory of its function.',
     '',
     formatLine('applications', (row) => row.applications),
     formatLine('template, bytes (limit 1,000,000)', (row) => row.template_bytes),

@@ -8,7 +8,7 @@ import { type Conditions, createConditions } from './conditions.ts';
 import type { KillPlan } from './execution-environment.ts';
 import { type FunctionWorld, type LambdaFault, LambdaFunction } from './function.ts';
 import { operationsOf, reservedOf } from './operations.ts';
-import type { LogLine } from './pool.ts';
+import type { CreateEnvironment, LogLine } from './pool.ts';
 import type { FunctionOptions, InvokeAnswer } from './spec.ts';
 import { StreamMapping, type StreamMappingOptions } from './stream-mapping.ts';
 import { answerOf, eventOf, failed, type IamIdentity, tooLarge } from './url.ts';
@@ -62,6 +62,8 @@ export interface Lambda {
   readonly logs: readonly LogLine[];
   /** Injectable faults of Lambda's hosts: a shorter idle timeout for connections, and a slow CPU. */
   readonly conditions: Conditions;
+  /** Is called at each cold start. */
+  createEnvironment: CreateEnvironment;
 }
 
 /** Creates the simulated Lambda service, which holds the functions of all regions. */
@@ -73,6 +75,7 @@ class Functions implements Lambda {
   readonly service: Service;
   readonly logs: LogLine[] = [];
   readonly conditions = createConditions();
+  createEnvironment: CreateEnvironment = () => undefined;
   readonly #options: LambdaOptions;
   readonly #random: Random;
   readonly #functions = new Map<string, LambdaFunction>();
@@ -131,6 +134,7 @@ class Functions implements Lambda {
       ...this.#options,
       random: this.#random,
       conditions: this.conditions,
+      createEnvironment: (options) => this.createEnvironment(options),
       region,
       log: (line) => {
         this.logs.push(line);

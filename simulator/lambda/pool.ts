@@ -3,7 +3,12 @@ import type { Random } from '../random.ts';
 import type { Network } from '../wire.ts';
 import { type Bundle, bundleOf } from './bundle.ts';
 import type { Conditions } from './conditions.ts';
-import { ExecutionEnvironment, type KillPlan, type Outcome } from './execution-environment.ts';
+import {
+  ExecutionEnvironment,
+  type ExecutionEnvironmentOptions,
+  type KillPlan,
+  type Outcome,
+} from './execution-environment.ts';
 import type { LogLevel } from './modules/inside.ts';
 import type { FunctionOptions } from './spec.ts';
 
@@ -20,11 +25,17 @@ export interface LogLine {
   readonly message: string;
 }
 
+export type PooledEnvironment = Pick<ExecutionEnvironment, 'dead' | 'init' | 'invoke' | 'kill' | 'crash'>;
+
+/** Returns an environment of another kind, such as a real process, or undefined for a simulated one. */
+export type CreateEnvironment = (options: ExecutionEnvironmentOptions) => PooledEnvironment | undefined;
+
 export interface PoolOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
   readonly conditions: Conditions;
+  readonly createEnvironment: CreateEnvironment;
   readonly region: string;
   readonly accountId: string;
   readonly functionArn: string;
@@ -39,7 +50,7 @@ export interface PoolOptions {
 }
 
 interface Idle {
-  readonly environment: ExecutionEnvironment;
+  readonly environment: PooledEnvironment;
   readonly expires_ms: number;
 }
 
@@ -52,7 +63,7 @@ export class Pool {
   readonly #options: PoolOptions;
   #idle: Idle[] = [];
   #running = 0;
-  readonly #busy = new Set<ExecutionEnvironment>();
+  readonly #busy = new Set<PooledEnvironment>();
   #started = 0;
   #retired = false;
 
@@ -105,8 +116,8 @@ export class Pool {
   }
 
   async #invoke(
-    environment: ExecutionEnvironment,
-    invocation: Parameters<ExecutionEnvironment['invoke']>[0],
+    environment: PooledEnvironment,
+    invocation: Parameters<PooledEnvironment['invoke']>[0],
   ): Promise<Outcome> {
     this.#busy.add(environment);
     const outcome = await environment.invoke(invocation);
@@ -122,19 +133,19 @@ export class Pool {
     return outcome;
   }
 
-  #warm(): ExecutionEnvironment | undefined {
+  #warm(): PooledEnvironment | undefined {
     const now_ms = this.#options.clock.now_ms();
     for (const idle of this.#idle) if (idle.expires_ms <= now_ms) idle.environment.kill();
     this.#idle = this.#idle.filter(({ environment }) => !environment.dead);
     return this.#idle.pop()?.environment;
   }
 
-  async #cold(): Promise<ExecutionEnvironment> {
+  async #cold(): Promise<PooledEnvironment> {
     const { clock, random, network, conditions, spec, functionArn, region, regionServes } = this.#options;
     this.#started += 1;
     const own = random.split(`environment-${this.#started}`);
     await clock.sleep(own.between(...COLD_START_MS));
-    const environment = new ExecutionEnvironment({
+    const options: ExecutionEnvironmentOptions = {
       clock,
       random: own,
       network,
@@ -148,7 +159,8 @@ export class Pool {
       variables: this.#variables(own),
       regionServes,
       log: (line) => this.#log(line),
-    });
+    };
+    const environment = this.#options.createEnvironment(options) ?? new ExecutionEnvironment(options);
     environment.init();
     return environment;
   }

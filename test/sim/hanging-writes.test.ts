@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import { buildFleet } from '../../bench/fleet.ts';
+import { chargeCpuByMemory } from '../../simulator/lambda/conditions.ts';
 import { START_MS, setStage } from './world.ts';
 
 test('with 100 applications whose writes hang, the watch alerts within its minute', async () => {
   const { world, config, play } = await setStage('1', () => buildFleet(100), [], { start_ms: START_MS, isStill: true });
+  chargeCpuByMemory(world.lambda.conditions);
   for (const app of world.applications) app.fail(app.config.home, { how: 'hang', onlyWrites: true });
   const started_ms = world.clock.now_ms();
   await play(() => world.lambda.invoke('us-west-2', 'muster-watch', {}));

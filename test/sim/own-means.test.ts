@@ -11,6 +11,7 @@ import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import { failCalls } from '../../sandbox/world/api-faults.ts';
 import { denyAction } from '../../sandbox/world/policies.ts';
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
+import { chargeCpuByMemory } from '../../simulator/lambda/conditions.ts';
 import { buildShape } from './stories/shape.ts';
 import { eventsOf, newestOperation, playWorld, START_MS, type Stage, setStage } from './world.ts';
 
@@ -220,6 +221,7 @@ test('the permission check of 100 applications finishes well within the limit of
   const config = buildFleet(100, {});
   const artifacts = await loadArtifacts(config, 'direct');
   await playWorld({ config, artifacts, start_ms: START_MS, isStill: true }, async (world) => {
+    chargeCpuByMemory(world.lambda.conditions);
     world.lambda.refuse(STANDBY, 'muster-reconciler', 'throttled');
     await world.lambda.invoke(STANDBY, 'muster-readiness', {});
     expect(world.clock.now_ms() - START_MS).toBeLessThan(540_000);

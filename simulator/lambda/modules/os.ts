@@ -1,9 +1,7 @@
 import os from 'node:os';
+import { MB_PER_CPU } from '../conditions.ts';
 import type { Inside } from './inside.ts';
 import { refused } from './refuse.ts';
-
-/** A Lambda function gets one vCPU for each 1,769 MB (docs.aws.amazon.com/lambda/latest/dg/configuration-memory.html). */
-const MB_PER_CPU = 1769;
 
 export function osModule(inside: Inside): Record<string, unknown> {
   const count = Math.max(2, Math.ceil(inside.memory_mb / MB_PER_CPU));
