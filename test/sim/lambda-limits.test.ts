@@ -73,3 +73,14 @@ test('confirming a lost home stays within a budget of requests for each applicat
     expect(findPeak('call')).toBeLessThanOrEqual(67);
   });
 });
+
+test('if the name of a lost home’s load balancer fails, people are paged and the status claims no routing', async () => {
+  await tellStory(buildShape(SHOP), async (story) => {
+    const { home, traffic } = story.app.config;
+    story.world.lose(home);
+    story.world.network.faults.setHost(traffic.home.target, 'servfail');
+    await story.wait(3);
+    expect(story.pages).toEqual([expect.stringContaining('shop is down')]);
+    expect(await story.look('status shop')).toContain('Muster does not know where users are sent.');
+  });
+});
