@@ -106,7 +106,7 @@ async function playPromote(rig: Rig): Promise<StoryResult> {
       'hanging lookups': countHangingLookups(runs),
     },
     failures: [
-      acknowledgement.kind === 'error' && 'Slack showed an error for /dr status.',
+      acknowledgement.kind === 'failed' && 'Slack showed an error for /dr status.',
       outcome !== 'succeeded' && `The promote did not succeed: ${outcome}.`,
       servedRegion(app, world.route53, clock.now_ms()) !== FLEET_STANDBY && 'Users cannot write in the standby.',
       ...invariants.violations(),
