@@ -29,14 +29,14 @@ const USD = {
   perHead: 0.4 / 1e6,
   check: { inside: { base: 0, option: 1 }, outside: { base: 0.75, option: 2 } },
 } as const;
-/** How long a scheduled function runs when nothing happens, in seconds. */
+/** How long a scheduled function runs when nothing happens, in seconds. `bench lambda` measures the two that run every minute. */
 const IDLE_RUN_S: Readonly<Record<string, number>> = {
-  reconciler: 0.1,
+  reconciler: 0.5,
   'self-test': 20,
   archive: 5,
   readiness: 10,
   reminders: 0.5,
-  watch: 0.5,
+  watch: 2,
 };
 /** Of the reconciler, a run and application: its queries at most, and units a query. */
 const RECONCILER = { queries: 16, ofSelfTest: 3, units: 8, quietShare: 1 / 14 };
