@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { findPartnerWait } from '../../../core/engine/partner-wait.ts';
 import { STORES } from '../../../sandbox/explorer/setting-values.ts';
+import { Stage } from '../../../sandbox/explorer/stage.ts';
+import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import {
   buildThreeDatabases,
@@ -147,3 +149,15 @@ test('neither a maintenance page nor a table with one writing region stops users
     await partners.expectArrival(STANDBY);
   });
 });
+
+test('neither partner begins if the early one’s database reboots during the wait', () =>
+  playPartners(buildTwoDatabases(), async (partners, story) => {
+    const heal = await partners.promoteStalled('shop');
+    await story.wait(1);
+    const blog = new Stage(story.world, story.world.applications[1] ?? story.app);
+    await TROUBLES['follower-reboots']?.begin(blog, story.people);
+    heal();
+    await story.wait(4);
+    expect([partners.getMove('shop').noReturn, partners.getMove('blog').noReturn]).toEqual([undefined, undefined]);
+    expect(JSON.stringify(partners.getMove('blog').notes)).toContain('rebooting');
+  }));

@@ -67,7 +67,7 @@ test(
       accept();
       await story.wait(1);
       expect(listDecisions(story)).toEqual(['approved', 'not-needed']);
-      expect(story.readSlack()).toContain('us-east-2 has recovered, and Abort keeps users there');
+      expect(story.readSlack()).toContain('us-east-2 recovered: if it still serves users, Abort keeps them there');
       expect(story.readUsers()).toEqual(SERVED_AT_HOME);
       story.setHomeServes(false);
       await story.wait(1.5);
