@@ -3,6 +3,7 @@ import { findOtherBucketRegion, isNotFoundError } from '../../lambdas/base/error
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../lambdas/checks/sdk-reader.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
+import { GATEWAY_DOMAINS_ARN, GATEWAY_READ_ACTION } from '../discover/gateways.ts';
 import type { FailedRead } from '../discover/reader.ts';
 import { AUDIT_ACTIONS } from './actions.ts';
 import type { FailedCall, Guard } from './guard.ts';
@@ -14,8 +15,10 @@ export const DEPLOY_FIX = 'deploy with mode: observe, whose readiness checks see
 export const NOT_ASKED_ID = 'not-asked';
 const MAX_ERROR_LENGTH = 200;
 
+const formatPermission = (action: string): string =>
+  action === GATEWAY_READ_ACTION ? `${action} on ${GATEWAY_DOMAINS_ARN}` : action;
 const suggestPermissionFix = (action: string): string =>
-  `allow ${action} to your identity, and check that no service control policy denies it. npx --no-install muster audit --policy prints all that an audit needs`;
+  `allow ${formatPermission(action)} to your identity, and check that no service control policy denies it. npx --no-install muster audit --policy prints all that an audit needs`;
 const suggestRetry = (): string => "run the audit again. If that stays, check this machine's network and status.aws";
 
 /** Returns a failed read as a problem. Its id names the region, as that of a check's failed read does. */

@@ -136,3 +136,9 @@ export function isUnlistedBalancer(inventory: Inventory, host: string): boolean 
     findBalancersByHost(home, end.host).length === 0
   );
 }
+
+/** Returns whether a target is a domain of API Gateway, or a region's own name in front of one. */
+export const leadsToApiGateway = (inventory: Inventory, result: SearchResult<{ readonly target: string }>): boolean =>
+  result.kind === 'known' &&
+  parseApiGatewayRegion(findSingleRegionChainEnd(inventory, result.value.target)?.host ?? result.value.target) !==
+    undefined;

@@ -40,12 +40,15 @@ function readJson(shape: Shape, value: unknown, depth: number): unknown {
   return readScalar(shape, value);
 }
 
+const getJsonKey = (name: string, member: Shape): string => member.getMergedTraits().jsonName ?? name;
+
 export function readStruct(shape: Shape, value: unknown, depth = 0): Record<string, unknown> {
   const read: Record<string, unknown> = {};
   if (shape.isUnitSchema()) return read;
   if (!isRecord(value)) throw unexpected('structure', value);
   for (const [name, member] of shape.structIterator()) {
-    const item = Object.hasOwn(value, name) ? value[name] : undefined;
+    const key = getJsonKey(name, member);
+    const item = Object.hasOwn(value, key) ? value[key] : undefined;
     if (item !== undefined && item !== null) read[name] = readJson(member, item, depth + 1);
   }
   return read;
@@ -99,7 +102,7 @@ export function writeStruct(shape: Shape, value: Readonly<Record<string, unknown
   const written: Record<string, unknown> = {};
   for (const [name, member] of shape.structIterator()) {
     const item = value[name];
-    if (item !== undefined && item !== null) written[name] = writeJson(member, item);
+    if (item !== undefined && item !== null) written[getJsonKey(name, member)] = writeJson(member, item);
   }
   return written;
 }

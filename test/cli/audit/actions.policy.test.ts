@@ -4,7 +4,7 @@ import { AUDIT_POLICY } from '../../../cli/audit/actions.ts';
 
 test('every action in the audit’s IAM policy has the access level Read or List', async () => {
   const faults = await Promise.all(
-    AUDIT_POLICY.Statement[0].Action.map(async (action) => {
+    AUDIT_POLICY.Statement.flatMap(({ Action }) => Action).map(async (action) => {
       const [service = '', name = ''] = action.split(':');
       const { accessLevel } = await iamActionDetails(service, name).catch(() => ({ accessLevel: 'unknown' }));
       return ['Read', 'List'].includes(accessLevel) ? [] : `${action}: ${accessLevel}`;

@@ -298,11 +298,12 @@ test.each(Object.entries(FAULTS))(
 
 test('an application stays ready if the audit is denied a listing of resources that it does not use', async () => {
   await breakAnswers(refuse(403, 'AccessDenied'), (action) =>
-    /^(eks|cloudfront|globalaccelerator):|:ListSecrets/.test(action),
+    /^(apigateway|eks|cloudfront|globalaccelerator):|:ListSecrets/.test(action),
   );
   const result = await audit(inRegions());
   expect([result.verdict, ...listFindings(result)]).toEqual(['ready']);
   expect(result.notChecked.join()).toContain('no permission for eks:ListClusters');
+  expect(result.notChecked.join()).toContain('no permission for apigateway:GET');
 });
 
 test.each([

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { ApiGatewayV2Client, GetApisCommand } from '@aws-sdk/client-apigatewayv2';
 import { ECSClient, ListClustersCommand, UpdateServiceCommand } from '@aws-sdk/client-ecs';
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { ListHostedZonesCommand, Route53Client } from '@aws-sdk/client-route-53';
@@ -82,6 +83,15 @@ test('the audit’s IAM policy allows only Describe, Get and List actions, and I
   expect(AUDIT_POLICY.Statement[0].Action.filter((action) => !/:(Describe|Get|List)\w+$/.test(action))).toEqual([
     'iam:SimulatePrincipalPolicy',
   ]);
+});
+
+test('the audit may read nothing of API Gateway but the list of domains', async () => {
+  expect(AUDIT_POLICY.Statement.filter(({ Action }) => Action.join().includes('apigateway:'))).toMatchObject([
+    { Action: ['apigateway:GET'], Resource: 'arn:*:apigateway:*::/domainnames' },
+  ]);
+  await openAws();
+  installGuard();
+  await expect(new ApiGatewayV2Client(REGION).send(new GetApisCommand({}))).rejects.toThrow('was not sent');
 });
 
 test('the audit’s read-only guard blocks writes, Lambda invocations and reads of secrets', async () => {

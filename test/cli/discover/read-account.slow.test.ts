@@ -54,7 +54,6 @@ const OPEN_KEYS: Readonly<Record<string, readonly string[]>> = {
   eks: ['home.namespace', 'home.deployment', 'standby.namespace', 'standby.deployment', 'active', 'idle'].map(
     (key) => `services.0.${key}`,
   ),
-  serverless: ['traffic.standby'],
 };
 
 // Nothing in an account shows an application that only stands for a second database.
@@ -224,4 +223,27 @@ test('discover leaves a placeholder for the services if it cannot find a target 
   const { world } = await openAccount(readExample('cloudfront'));
   replaceAnswer(world.services.ecs, 'ListClusters', () => ({ clusterArns: [] }));
   expect((await discover()).open).toEqual(['services']);
+});
+
+test('discover drafts the regional API domains of both regions without a record, from every page', async () => {
+  const { world, config } = await openAccount(readExample('serverless'));
+  const [pair = PAIR] = Object.values(config.applications);
+  const toTarget = (name: string, region: string): string => `d-${name}.execute-api.${region}.amazonaws.com`;
+  const seed = (region: string, name: string, type: string): void =>
+    world.services.gateways.seedDomain(region, `${name}.elsewhere.example`, {
+      EndpointType: type as 'REGIONAL',
+      ApiGatewayDomainName: toTarget(name, region),
+      HostedZoneId: 'Z1U9ULNL0V5AJ3',
+    });
+  for (const region of [pair.home, pair.standby]) {
+    for (let index = 0; index < 30; index += 1) seed(region, `edge${index}`, 'EDGE');
+    seed(region, 'private', 'PRIVATE');
+    seed(region, 'deeds', 'REGIONAL');
+  }
+  seed(pair.home, 'lone', 'REGIONAL');
+  const { apps, open, text } = await discover(pair);
+  expect(Object.keys(apps)).toEqual([...Object.keys(config.applications), 'deeds']);
+  expect(apps.deeds.traffic.standby.target).toBe(toTarget('deeds', pair.standby));
+  expect(open).toEqual(['traffic.hostedZoneId']);
+  expect(text).toContain('in no application above: lone.elsewhere.example\n');
 });
