@@ -61,13 +61,6 @@ export async function queryDns<T>(
   }
 }
 
-/** Returns no records if the error means that the name or its record does not exist. Throws any other error. */
-export function ignoreMissingName(error: unknown): readonly string[] {
-  const { code } = error as { code?: unknown };
-  if (code === 'ENOTFOUND' || code === 'ENODATA') return [];
-  throw error;
-}
-
 function withTimeout<T>(answer: Promise<T>, server: string, timeout_ms: number): Promise<T> {
   return new Promise((resolve, reject) => {
     const cancelTimeout = startWaitBudget(timeout_ms).onExpiry(() => {

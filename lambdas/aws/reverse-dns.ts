@@ -1,5 +1,5 @@
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
-import { ignoreMissingName, queryDns } from './query-dns.ts';
+import { queryDns } from './query-dns.ts';
 
 const QUERY_TIMEOUT_MS = 1_000;
 /** How long the first resolver may take before the others are queried too. */
@@ -11,18 +11,6 @@ const EC2_HOST_PATTERN = /^ec2-[\d-]+\.(?:compute-1|([a-z0-9-]+)\.compute)\.amaz
 /** The open and the successful lookups, by address. An address in use keeps its region, so no entry expires. */
 const lookups = new Map<string, Promise<string | undefined>>();
 
-/** Returns the region in an IPv4 address's reverse DNS name, or undefined if it has no such name. Rejects if DNS fails. */
-export async function queryAddressRegion(
-  resolver: string,
-  address: string,
-  timeout_ms: number = QUERY_TIMEOUT_MS,
-): Promise<string | undefined> {
-  const name = `${address.split('.').toReversed().join('.')}.in-addr.arpa`;
-  const hosts = await queryDns(resolver, timeout_ms, (dns) => dns.resolvePtr(name)).catch(ignoreMissingName);
-  const match = hosts.map((host) => EC2_HOST_PATTERN.exec(host.toLowerCase())).find((one) => one !== null);
-  return match && (match[1] ?? 'us-east-1');
-}
-
 /** Returns the region of the IPv4 addresses of one DNS answer, or undefined if no resolver shows it. Never rejects. */
 export async function findAddressRegion(
   addresses: readonly string[],
@@ -31,16 +19,26 @@ export async function findAddressRegion(
   const address = addresses.find((one) => lookups.has(one)) ?? addresses[0];
   if (address === undefined) return undefined;
   if (lookups.size >= MAX_CACHED_ADDRESSES) lookups.clear();
-  const lookup = lookups.get(address) ?? queryResolvers(address, resolvers);
+  const lookup = lookups.get(address) ?? queryAddressRegion(address, resolvers, QUERY_TIMEOUT_MS);
   lookups.set(address, lookup);
   const region = await lookup;
   if (region === undefined) lookups.delete(address);
   return region;
 }
 
-async function queryResolvers(address: string, resolvers: readonly string[]): Promise<string | undefined> {
-  const query = async (resolver: string): Promise<string> =>
-    (await queryAddressRegion(resolver, address)) ?? Promise.reject(new Error(`${address} names no region`));
+/** Returns the region in an IPv4 address's reverse DNS name, without the cache. Never rejects. */
+export async function queryAddressRegion(
+  address: string,
+  resolvers: readonly string[],
+  timeout_ms: number,
+): Promise<string | undefined> {
+  const name = `${address.split('.').toReversed().join('.')}.in-addr.arpa`;
+  const query = async (resolver: string): Promise<string> => {
+    const hosts = await queryDns(resolver, timeout_ms, (dns) => dns.resolvePtr(name));
+    const match = hosts.map((host) => EC2_HOST_PATTERN.exec(host.toLowerCase())).find((one) => one !== null);
+    if (match === undefined) throw new Error(`${name} names no region`);
+    return match[1] ?? 'us-east-1';
+  };
   const findFirst = (queries: readonly Promise<string>[]): Promise<string | undefined> =>
     Promise.any(queries).catch(() => undefined);
   const firstQueries = resolvers.slice(0, 1).map(query);

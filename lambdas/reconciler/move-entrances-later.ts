@@ -19,7 +19,7 @@ export async function retryEntranceMoves(history: ApplicationHistory, deps: Reco
   const canRouteUsers = async (): Promise<boolean> => {
     // A further entrance only follows the main one, which people may have moved home by hand.
     const dns = getMainDns(await guard.observePlacement());
-    // API Gateway's addresses show no region. While the move runs, its traffic switch vouches for them.
+    // API Gateway's addresses may show no region. While the move runs, its traffic switch vouches for them.
     const isMainThere = dns.known && (dns.value.length === 0 ? operation.ended === undefined : dns.value.join() === to);
     return isMainThere && (await guard.check({ kind: 'route-users', region: to })) === undefined;
   };

@@ -133,3 +133,28 @@ describe.runIf(hasDig)('CNAME resolution with the real dig', () => {
     },
   );
 });
+
+test.runIf(hasDig).each([
+  ['promote-dr.sh', 'execute-api', 'us-west-2.compute', true],
+  ['promote-dr.sh', 'execute-api', 'compute-1', false],
+  ['promote-dr.sh', 'elb', 'us-west-2.compute', false],
+  ['failback.sh', 'execute-api', 'compute-1', true],
+])('%s with targets of %s takes a reverse name in %s for moved users: %s', async (script, service, zone, hasMoved) => {
+  const toTarget = (side: 'home' | 'standby') => ({
+    zoneId: 'Z0TARGET',
+    target: `d-1.${service}.${shop[side]}.amazonaws.com`,
+  });
+  const traffic = { ...shop.traffic, home: toTarget('home'), standby: toTarget('standby') };
+  const writer = script === 'failback.sh' ? HOME : STANDBY;
+  const answers = {
+    'dig.sh': await startResolver([
+      `--address=/${traffic.record}/192.0.2.1`,
+      '--address=/amazonaws.com/192.0.2.2',
+      `--ptr-record=1.2.0.192.in-addr.arpa,ec2-192-0-2-1.${zone}.amazonaws.com`,
+    ]),
+    'describe-db-clusters.us-east-1': `${HOME}\tavailable\tshop-use1.example`,
+    'describe-global-clusters': `available\tNone\t${writer}\t${writer}\tNone\tconnected\tNone\t2`,
+  };
+  const { said, changes } = play(script, ['idle'], '', answers, { ...shop, traffic });
+  expect([said.includes('NOT SEEN'), changes.length > 0]).toEqual([!hasMoved, hasMoved]);
+});

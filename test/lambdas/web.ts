@@ -6,7 +6,7 @@ import { vi } from 'vitest';
 /** What resolvers and the application answer, below `lambdas/aws/web.ts`. */
 export interface Net {
   /** Returns the addresses for `resolver name type`, or undefined if the name does not exist. An `Error` is thrown. */
-  resolve: (resolver: string, name: string, type: 'A' | 'AAAA') => readonly string[] | Error | undefined;
+  resolve: (resolver: string, name: string, type: 'A' | 'AAAA' | 'PTR') => readonly string[] | Error | undefined;
   /** Returns the answer at an address. An `Error` is a connection that breaks, and 'silence' one that never answers. */
   ask: (sent: Sent) => Reply | Error | 'silence';
   readonly looked: string[];
@@ -60,7 +60,7 @@ export function connect(): void {
   vi.spyOn(Resolver.prototype, 'setServers').mockImplementation(function (this: object, [server]: readonly string[]) {
     servers.set(this, server ?? '');
   });
-  const look = (type: 'A' | 'AAAA') =>
+  const look = (type: 'A' | 'AAAA' | 'PTR') =>
     async function (this: object, name: string) {
       const resolver = servers.get(this) ?? '';
       net.looked.push(`${resolver} ${name} ${type}`);
@@ -71,4 +71,5 @@ export function connect(): void {
     };
   vi.spyOn(Resolver.prototype, 'resolve4').mockImplementation(look('A') as never);
   vi.spyOn(Resolver.prototype, 'resolve6').mockImplementation(look('AAAA') as never);
+  vi.spyOn(Resolver.prototype, 'resolvePtr').mockImplementation(look('PTR') as never);
 }

@@ -113,7 +113,7 @@ export const weightedNoCheck: Scenario = {
   },
 };
 
-const API_GATEWAYS = {
+export const API_GATEWAYS = {
   home: { target: 'd-shopuse1.execute-api.us-east-1.amazonaws.com', zoneId: 'Z1UJRXOUMOOFQ8' },
   standby: { target: 'd-shopusw2.execute-api.us-west-2.amazonaws.com', zoneId: 'Z2OJLYMUO9EFXC' },
 };
@@ -122,7 +122,7 @@ export const apiGatewayHomeLost: Scenario = {
   name: 'api-gateway-home-lost',
   says: 'home is lost, and API Gateway is in front of both regions: its addresses do not tell where users are, its answers do',
   application: 'shop',
-  changes: { frontDoor: { kind: 'shared' } },
+  changes: { noReverseNames: true },
   config: (config) => changeShop(config, (shop) => ({ ...shop, traffic: { ...shop.traffic, ...API_GATEWAYS } })),
   disaster: (world) => world.lose(HOME),
   people: async (world, script) => {

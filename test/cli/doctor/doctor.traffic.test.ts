@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { withTarget } from '../../../core/base/config/traffic-zone.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { ipv6Check, regionHeaderCheck } from '../../../core/features/readiness/checks/settings.ts';
+import { ipv6Check } from '../../../core/features/readiness/checks/settings.ts';
 import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { RECORD_CHECKS } from '../../../core/traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../../core/traffic/stop/checks.ts';
@@ -46,7 +45,7 @@ const WELL: Readonly<Record<string, Answer>> = {
 /** `bad: what`, of everything that is not well; and the calls. */
 async function looked(answers: Readonly<Record<string, Answer>> = {}, app: ApplicationConfig = shop()) {
   const calls = fakeAws({ ...WELL, ...answers });
-  const findings = await runDoctor(app, [...STOP_CHECKS, ...RECORD_CHECKS, ipv6Check, regionHeaderCheck]);
+  const findings = await runDoctor(app, [...STOP_CHECKS, ...RECORD_CHECKS, ipv6Check]);
   return {
     calls,
     found: findings.filter(({ status }) => status !== 'ok').map(({ status, what }) => `${status}: ${what}`),
@@ -227,14 +226,4 @@ describe('DNS records of the `record` strategy', () => {
       expect((await judged(app, set({ AliasTarget }))).found).toEqual([]);
     }
   });
-});
-
-test('doctor warns about an API Gateway without a region header', async () => {
-  const { shop } = config().applications;
-  if (shop === undefined) throw new Error('muster.yaml has no application shop');
-  const app = { ...shop, traffic: withTarget(shop.traffic, 'standby', 'd-1.execute-api.us-west-2.amazonaws.com') };
-  const shared = /^warn: .*verify\.regionHeader is not set/;
-  expect((await looked({}, app)).found).toContainEqual(expect.stringMatching(shared));
-  const told = { ...app, verify: { ...app.verify, regionHeader: 'x-region' } };
-  expect((await looked({}, told)).found).not.toContainEqual(expect.stringMatching(shared));
 });

@@ -21,6 +21,7 @@ export interface Setup {
   readonly slack?: DirectoryChanges;
   /** The name servers that resolvers give, by name, nearest first. By default, the checks cannot ask DNS. */
   readonly dns?: (account: Account) => Readonly<Record<string, readonly string[]>>;
+  readonly canLocateGateway?: CheckContext['canLocateGateway'];
   readonly plant?: (account: Account) => unknown;
 }
 
@@ -140,6 +141,7 @@ export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: Che
   const delegations = Object.entries(setup.dns?.(account) ?? {}).map(([zone, servers]) => ({ zone, servers }));
   return run({
     ...(setup.dns && { findDelegations: async (name) => delegations.filter(({ zone }) => name.endsWith(zone)) }),
+    ...(setup.canLocateGateway && { canLocateGateway: setup.canLocateGateway }),
     appName: 'shop',
     app: shop.config,
     fleet: world.config.applications,

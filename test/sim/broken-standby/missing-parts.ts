@@ -6,7 +6,7 @@ import { suspendScaling } from '../../../sandbox/world/capacity.ts';
 import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, BY_RECORD, EC2, inShop, REPLICA } from './account.ts';
+import { type Account, type Break, BY_RECORD, behindApiGateway, EC2, inShop, REPLICA } from './account.ts';
 
 const VpcId = 'vpc-shop';
 const PLAIN_RECORD = {
@@ -39,6 +39,11 @@ export const MISSING_PARTS: readonly Break[] = [
           ResourceRecords: [{ Value: '"heritage=external-dns,external-dns/owner=main"' }],
         }),
     },
+  ],
+  [
+    'region-header',
+    `warn: API Gateway in ${STANDBY} shows its region in no`,
+    { config: behindApiGateway('Z2OJLYMUO9EFXC'), canLocateGateway: async (_, side) => side === 'home' },
   ],
   ['ttl', 'warn: set it to 60 s or less', PLAIN_RECORD],
   ['name-servers', 'warn: also lists ns1.example.net, and a promote or failback does not', addSecondProvider],

@@ -1,5 +1,3 @@
-import { hasSharedAddresses } from '../../../aws/alias.ts';
-import { splitByEntrance } from '../../../base/config/entrances.ts';
 import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
 import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { normalizeHostName } from '../../../base/host-names.ts';
@@ -95,24 +93,6 @@ export const ipv6Check: ReadinessCheck = {
     return aaaaRecords.map(({ name }) =>
       warn(name, `${name} has AAAA records, and muster.yaml says nothing of IPv6`, fix),
     );
-  },
-};
-
-/**
- * Advises `verify.regionHeader` for API Gateway. Its IP addresses change and are shared by many APIs, so only a
- * response header can show which region serves users.
- */
-export const regionHeaderCheck: ReadinessCheck = {
-  id: null,
-  title: 'A header that names the region',
-  why: 'Muster cannot see that users of a planned move have arrived, and asks people.',
-  run: async ({ app: { traffic, verify } }) => {
-    const target = splitByEntrance(traffic)
-      .map(({ standby }) => standby.target)
-      .find(hasSharedAddresses);
-    if (verify.regionHeader !== undefined || target === undefined) return [];
-    const fix = 'let the application name its region in a response header, and name that header in verify.regionHeader';
-    return [warn(target, `${target} has shared addresses, and verify.regionHeader is not set`, fix)];
   },
 };
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import type { TrafficObserved } from '../../../../core/aws/topology.ts';
-import { withTarget } from '../../../../core/base/config/traffic-zone.ts';
+import { UNLOCATED_GATEWAY_REASON } from '../../../../core/aws/topology.ts';
 import { known } from '../../../../core/base/observed.ts';
 import type { Note } from '../../../../core/engine/notes.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
@@ -85,18 +85,15 @@ describe('users who have not arrived', () => {
     expect(switchTraffic.decide(seen(answer), base)).toEqual({ do: 'wait', why });
   });
   test.each([
-    ['d-1.execute-api.us-west-2.amazonaws.com', undefined, true],
-    ['d-1.execute-api.us-west-2.amazonaws.com', 'x-region', false],
-    [app.traffic.standby.target, undefined, false],
-  ])(
-    'advises `regionHeader` only when API Gateway lacks one (%s, header %s: %s)',
-    (target, regionHeader, isAdvised) => {
-      const traffic = withTarget(app.traffic, 'standby', target);
-      const verify = { ...app.verify, ...(regionHeader && { regionHeader }) };
-      const decision = switchTraffic.decide(seen('home'), { ...base, app: { ...app, traffic, verify } });
-      expect(decision.do === 'wait' && decision.why.includes('set verify.regionHeader')).toBe(isAdvised);
-    },
-  );
+    [UNLOCATED_GATEWAY_REASON, undefined, 'set verify.regionHeader'],
+    [UNLOCATED_GATEWAY_REASON, 'x-region', 'the response header x-region'],
+    ['DNS does not answer for home', undefined, 'because DNS does not answer for home'],
+  ])('claims no routing if %s, with the header %s', (unlocatedReason, regionHeader, ending) => {
+    const verify = { ...app.verify, ...(regionHeader && { regionHeader }) };
+    const routing = { known: true, value: { answer: 'neither', addresses: ['192.0.2.1'], unlocatedReason } } as const;
+    const decision = switchTraffic.decide({ ...seen('home'), routing }, { ...base, app: { ...app, verify } });
+    expect(decision).toEqual({ do: 'wait', why: expect.stringMatching(`^Muster does not know where .*${ending}$`) });
+  });
   test.each([
     [150, 'wait'],
     [151, 'pause'],
