@@ -1,6 +1,9 @@
+import { hasSharedAddresses } from '../../core/aws/alias.ts';
+
 /**
  * The IP addresses that users connect to. By default each region's load balancer has one fixed address. A scenario can
  * choose a more realistic setup, such as changing addresses, or a CDN whose addresses belong to neither region.
+ * A target that is API Gateway always has `shared` addresses, unless a CDN hides them.
  */
 export type FrontDoor =
   | { readonly kind: 'fixed' }
@@ -14,6 +17,7 @@ export type FrontDoor =
 /** The load balancer of one region. */
 export interface BalancerAddresses {
   readonly region: string;
+  readonly loadBalancer: string;
   readonly address: string;
   readonly address6?: string;
 }
@@ -25,6 +29,7 @@ interface Addresses {
   all(region: string): readonly string[];
   /** The region that has the address; `edge`: the CDN. */
   ownerOf(address: string): string | undefined;
+  isGateway(region: string): boolean;
 }
 
 /** The place of the CDN's edges. They are in no region, so they survive the loss of one. */
@@ -40,26 +45,39 @@ const EDGE_PERIOD_S = 60;
 const EDGE_NETWORK = '192.0.2';
 
 export function createAddresses(door: FrontDoor, regions: readonly BalancerAddresses[]): Addresses {
-  const sixOf = ({ address6 }: BalancerAddresses): readonly string[] => (address6 === undefined ? [] : [address6]);
-  const pools = new Map(regions.map((one) => [one.region, poolOf(door, one)]));
-  const find = (region: string) => regions.find((one) => one.region === region);
-  const all = (region: string): readonly string[] => {
-    const found = find(region);
-    return found === undefined ? [] : [...(pools.get(region) ?? []), ...sixOf(found)];
-  };
+  const pools = new Map(
+    regions.map((one, index) => {
+      const ownDoor: FrontDoor =
+        door.kind !== 'cdn' && hasSharedAddresses(one.loadBalancer) ? { kind: 'shared' } : door;
+      const offset = door.kind === 'cdn' ? index : 0;
+      return [one.region, { ownDoor, offset, ipv4: poolOf(ownDoor, one), ipv6: listIpv6Pool(ownDoor, one) }];
+    }),
+  );
+  const owners = new Map(
+    [...pools].flatMap(([region, { ipv4, ipv6 }]) => [
+      ...ipv4.map((address) => [address, door.kind === 'cdn' ? EDGE : region] as const),
+      ...ipv6.map((address) => [address, region] as const),
+    ]),
+  );
   return {
     at: (region, at_ms) => {
-      const found = find(region);
-      if (found === undefined) return [];
-      const step = steps(door, at_ms) + (door.kind === 'cdn' ? regions.indexOf(found) : 0);
-      return [...shown(pools.get(region) ?? [], step), ...sixOf(found)];
+      const pool = pools.get(region);
+      if (pool === undefined) return [];
+      const step = steps(pool.ownDoor, at_ms) + pool.offset;
+      return [...shown(pool.ipv4, step), ...shown(pool.ipv6, step)];
     },
-    all,
-    ownerOf: (address) => {
-      if (door.kind === 'cdn' && regions.some((one) => pools.get(one.region)?.includes(address))) return EDGE;
-      return regions.find((one) => all(one.region).includes(address))?.region;
+    all: (region) => {
+      const { ipv4 = [], ipv6 = [] } = pools.get(region) ?? {};
+      return [...ipv4, ...ipv6];
     },
+    ownerOf: (address) => owners.get(address),
+    isGateway: (region) => pools.get(region)?.ownDoor.kind === 'shared',
   };
+}
+
+function listIpv6Pool(door: FrontDoor, { address6 }: BalancerAddresses): readonly string[] {
+  if (address6 === undefined) return [];
+  return door.kind === 'shared' ? Array.from({ length: SHARED }, (_, index) => `${address6}:${index + 1}`) : [address6];
 }
 
 /** One region's addresses without IPv6; the CDN's are the same for both regions. */

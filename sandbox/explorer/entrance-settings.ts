@@ -1,6 +1,7 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { changeShop } from '../rehearsal/scenarios/aws.ts';
 import { buildEntrances, withApiService, withEntrances } from '../rehearsal/scenarios/entrances.ts';
+import { API_GATEWAYS } from '../rehearsal/scenarios/routing.ts';
 import type { SeedChanges } from '../world/seed-changes.ts';
 import { withZoneRole } from '../world/zone-role.ts';
 import { repeat } from './lots.ts';
@@ -18,6 +19,8 @@ const OMITTED_NAME: SeedChanges = {
 /** Muster finds an omitted name by its service's target group, in a run of readiness before the first act. */
 const canFindOmitted = ({ driver, ec2, load, noServices }: Settings): boolean =>
   (driver ?? ec2 ?? noServices) === undefined && load !== 'unsampled';
+
+const NEED_LOAD_BALANCER = ['listener', 'fence', 'closed', 'trafficDriver', 'neighbour', 'unprotected'];
 
 /** Settings for further entrances and for DNS. They are applied after the traffic strategy's settings. */
 export const ENTRANCE_SETTINGS = {
@@ -55,5 +58,22 @@ export const ENTRANCE_SETTINGS = {
       laggingCaches: true,
       ...(value === 'rotating' && { frontDoor: { kind: 'rotating', every_s: 900 } }),
     }),
+  },
+  /** The main entrance is API Gateway, whose addresses differ at each lookup. The value says what shows its region. */
+  gatewayTargets: {
+    values: [...repeat(16, () => 'no'), 'reverse-name', 'reverse-name', 'header', 'both'],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_: unknown, setup: Settings): boolean =>
+      NEED_LOAD_BALANCER.every((key) => !(key in setup)) &&
+      setup['traffic'] !== 'multivalue' &&
+      setup['entrances'] !== 'omitted',
+    configure: (config: Config, value: unknown): Config =>
+      changeShop(config, (shop) => ({
+        ...shop,
+        traffic: { ...shop.traffic, ...API_GATEWAYS },
+        verify: { ...shop.verify, ...(value !== 'reverse-name' && { regionHeader: 'x-region' }) },
+      })),
+    seed: (value: unknown): SeedChanges => ({ noReverseNames: value === 'header' }),
   },
 } as const;

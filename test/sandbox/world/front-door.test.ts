@@ -1,6 +1,7 @@
 import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { describe, expect, test } from 'vitest';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
+import { createAddresses } from '../../../sandbox/application/front-door.ts';
 import { bareWorld, HOME, STANDBY, startStandby } from './bare-world.ts';
 
 const SHOP = 'https://shop.example.com/healthz';
@@ -65,6 +66,16 @@ describe('addresses', () => {
     expect(look().map((record) => record.data)).toEqual(['198.51.100.10']);
     expect(shop.application.addressesOf(STANDBY)).toEqual(['203.0.113.10']);
     expect((await get(SHOP)).region).toBeUndefined();
+  });
+
+  test.each([
+    ['d-1.execute-api.us-east-1.amazonaws.com', 0],
+    ['shop.elb.us-east-1.amazonaws.com', 2],
+  ])('two lookups of %s share %i addresses', (loadBalancer, count) => {
+    const { at } = createAddresses({ kind: 'fixed' }, [
+      { region: HOME, loadBalancer, address: '198.51.100.10', address6: '2001:db8:1::10' },
+    ]);
+    expect(at(HOME, 0).filter((address) => at(HOME, 1_000).includes(address))).toHaveLength(count);
   });
 
   test('rotating addresses change between lookups, and the region header still identifies the region', async () => {
