@@ -3,7 +3,7 @@ import { UNLOCATED_GATEWAY_REASON } from '../../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { findSideByAddresses, observeTraffic } from '../../../lambdas/aws/traffic.ts';
-import { canLocateGateway } from '../../../lambdas/checks/gateway-region.ts';
+import { canLocateGateway } from '../../../lambdas/features/readiness/gateway-region.ts';
 import { API_GATEWAYS } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { HOME, STANDBY, shop } from '../../core/fixture.ts';
 import { API, withApi } from '../entrances-fixture.ts';
