@@ -30,6 +30,7 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
   [/(\b\d+ to )?\b\d[\d.]* (ms|s|min|h)\b( \d+ (s|min)\b)?/g, '<duration>'],
   [/\b\d:\d\d\b/g, '<duration>'],
   [/(?<=Version of Muster \| ).*/g, '<version>'],
+  [/198\.18\.[\d.]+(, 198\.18\.[\d.]+)*/g, '<gateway addresses>'],
   [/ +$/gm, ''],
 ];
 const maskVaryingValues = (text: string): string =>
