@@ -10,28 +10,45 @@ export interface CodeFile {
   /** The path as it appears in a patch: relative to the repository's root, with `/` as separator. */
   readonly path: string;
   readonly text: string;
+  /** True if the user named the file itself, and not only its folder. */
+  readonly isNamed?: boolean;
 }
 
 /** Folders whose files come from tools, not from the team. */
 const SKIPPED_FOLDERS = ['node_modules', 'cdk.out'];
 
-/** Reads all Terraform and CDK files in a checkout that can set a variable. Throws UsageError if the folder is missing. */
-export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]> {
-  const stats = await stat(folder).catch(() => undefined);
-  if (stats?.isDirectory() !== true)
-    throw new UsageError(`${folder} is no folder: name a checkout of the infrastructure code`);
-  const repositoryRoot = await findRepositoryRoot(resolve(folder));
-  const files = await listCodeFiles(resolve(folder));
+/**
+ * Reads the named Terraform and CDK files, and those in the named folders that can set a variable. Throws UsageError for
+ * any other path.
+ */
+export async function readCodeFiles(paths: readonly string[]): Promise<readonly CodeFile[]> {
+  const sources = await Promise.all(paths.map(expandPath));
+  const repositoryRoot = await findRepositoryRoot(sources.map(({ folder }) => folder).reduce(findCommonFolder));
+  const files = [...new Set(sources.flatMap((source) => source.files))];
   return files.flatMap((file) => {
     const path = relative(repositoryRoot, file).split(sep).join('/');
     const text = readFileWithinLimit(file, FILE_LIMITS.codeFile_bytes)?.toString('utf8');
-    if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text))) return [{ path, text }];
+    if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text)))
+      return [{ path, text, isNamed: paths.some((each) => resolve(each) === file) }];
     // Warn and skip the file, so that one huge generated file does not prevent the patch for the others.
     const reason = text === undefined ? formatTooLarge(FILE_LIMITS.codeFile_bytes) : TOO_DEEP_TEXT;
     console.error(`warning: ${path} ${reason}: check its variables yourself`);
     return [];
   });
 }
+
+async function expandPath(path: string): Promise<{ readonly folder: string; readonly files: readonly string[] }> {
+  const fullPath = resolve(path);
+  const stats = await stat(path).catch(() => undefined);
+  if (stats?.isDirectory()) return { folder: fullPath, files: await listCodeFiles(fullPath) };
+  if (stats?.isFile() && getCodeFileKind(basename(path))) return { folder: dirname(fullPath), files: [fullPath] };
+  throw new UsageError(
+    `${path} is no folder, and no *.tfvars, *.tfvars.json, *.tf or cdk.json file: name a checkout of the infrastructure code`,
+  );
+}
+
+const findCommonFolder = (one: string, other: string): string =>
+  relative(one, other).split(sep)[0] === '..' ? findCommonFolder(dirname(one), other) : one;
 
 async function listCodeFiles(folder: string): Promise<readonly string[]> {
   const entries = (await readdir(folder, { withFileTypes: true })).toSorted((a, b) => (a.name < b.name ? -1 : 1));

@@ -11,6 +11,13 @@ export interface CodeDrift {
   readonly unexpectedValues: readonly string[];
   /** Variables that no file gives a value. */
   readonly missingVariables: readonly string[];
+  readonly repeatedVariables: readonly RepeatedVariable[];
+}
+
+/** A variable that the patch changes, and to which several files give the value of home or the standby. */
+export interface RepeatedVariable {
+  readonly name: string;
+  readonly files: readonly CodeFile[];
 }
 
 interface FileAssignments {
@@ -51,7 +58,20 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
     patch: patches.join(''),
     unexpectedValues: notes,
     missingVariables: names.filter((name) => !assignedNames.has(name)),
+    repeatedVariables: variables.flatMap((variable) => findRepetition(variable, effectiveFiles) ?? []),
   };
+}
+
+function findRepetition(
+  { name, oldValue, newValue }: CodeVariable,
+  entries: readonly FileAssignments[],
+): RepeatedVariable | undefined {
+  const listFiles = (values: readonly string[]): readonly CodeFile[] =>
+    entries
+      .filter(({ assignments }) => assignments.some((each) => each.name === name && values.includes(each.value)))
+      .map(({ file }) => file);
+  const files = listFiles([oldValue, newValue]);
+  return files.length > 1 && listFiles([oldValue]).length > 0 ? { name, files } : undefined;
 }
 
 /** Returns whether a tfvars file in the same folder overrides a default (Terraform language, "Input variables"). */
