@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { runReadinessChecks } from '../../../cli/doctor/checks.ts';
 import { checkAccountLimits } from '../../../cli/doctor/limits.ts';
+import type { CheckContext, ReadAws } from '../../../core/checks/check.ts';
 import { lambdaConcurrencyCheck } from '../../../core/features/readiness/checks/lambda-concurrency.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import { config, shop } from '../../core/fixture.ts';
@@ -63,3 +64,16 @@ test.each([
     expect(await runReadinessChecks('shop', context, [lambdaConcurrencyCheck])).toMatchObject([{ status }]);
   },
 );
+
+test.each([
+  ['compares', 'an application without services', {}, 'warn'],
+  ['does not compare', 'a second database', { shop: shop() }, 'pass'],
+])('readiness %s both regions’ Lambda limits for %s', async (_verb, _subject, others, verdict) => {
+  const app = { ...shop(), services: [], workers: [] };
+  const read: ReadAws = async ({ region }) => {
+    const limit = region === app.home ? 1_000 : 250;
+    return { ConcurrentExecutions: limit, UnreservedConcurrentExecutions: limit } as never;
+  };
+  const context = { appName: 'app', app, fleet: { ...others, app }, read } as Partial<CheckContext>;
+  expect(await lambdaConcurrencyCheck.run(context as CheckContext)).toMatchObject([{ verdict }]);
+});
