@@ -45,6 +45,14 @@ describe('simulated moves with a valid muster.yaml', () => {
       fileOf(verifying({ inARow: 20, every_s: 15, within_minutes: 1 })),
     ],
     [
+      'names variables of its infrastructure code, and no plans',
+      'after-region-lost',
+      fileOf({
+        ...TILL,
+        infrastructureCode: { variables: { active_region: { home: TILL.home, standby: TILL.standby } } },
+      }),
+    ],
+    [
       'does not count the requester as an approver',
       'after-region-lost',
       fileOf(TILL, { approvals: { promote: { people: 2, requesterCounts: false } } }),
@@ -131,6 +139,16 @@ describe('settings that prevent a simulated move', () => {
 
   test.each([
     ['traffic.strategy', 'home-region-lost', inUsEast1, "Write 'stop'"],
+    [
+      'traffic.strategy',
+      'home-region-lost',
+      {
+        ...inUsEast1,
+        serves: 'both',
+        traffic: { ...traffic, routing: 'geolocation', standbyCheckId: '7c9e6679-7425-40de-944b-e07fc1f90ae7' },
+      },
+      "Use the strategy 'accelerator'",
+    ],
     [
       'database.syncedBelow_ms',
       'after-region-lost',

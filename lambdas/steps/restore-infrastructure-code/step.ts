@@ -93,7 +93,7 @@ export function decideCodeRestore(
     }
     return {
       do: 'pause',
-      why: `the infrastructure code still says what was.${variablesHint} Retry says that it is applied`,
+      why: `Muster cannot see your infrastructure code.${variablesHint} Press Retry to confirm that it is applied`,
     };
   }
   const unobservedReasons = stacks.flatMap(({ builds, ...project }) =>
