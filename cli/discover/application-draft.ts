@@ -3,7 +3,7 @@ import type { StoreConfig } from '../../core/base/config/data.ts';
 import type { NameSwitch } from '../../core/drivers/route53-name.ts';
 import type { Candidate, DatabaseChoice } from './choose-database.ts';
 import type { DatabaseDraft } from './database.ts';
-import type { TrafficDraft } from './discovered-app.ts';
+import type { DiscoveredApp, TrafficDraft } from './discovered-app.ts';
 import type { EksDraft } from './eks.ts';
 import type { HomeNeed } from './home-needs.ts';
 import type { Listing, SearchResult } from './search-result.ts';
@@ -17,7 +17,7 @@ export interface ApplicationDraft {
   readonly databaseChoice: DatabaseChoice;
   /** The one database that the variables of its own services name. Undefined if `database` rests on any guess. */
   readonly namedDatabase?: Candidate | undefined;
-  /** Set if another application has the same `namedDatabase`, with the reason why the two were not merged. */
+  /** Set if another application has the same `namedDatabase` or `sharedCluster`, with the reason why they were not merged. */
   readonly databaseOwner?: {
     readonly name: string;
     readonly reason: string;
@@ -28,7 +28,8 @@ export interface ApplicationDraft {
   readonly hasNoVariables?: boolean;
   /** True if it runs on EC2 instances, whose variables discovery cannot see. */
   readonly hasInstances?: boolean;
-  /** The drafts with the same `namedDatabase` that were merged into this one. */
+  readonly sharedCluster?: DiscoveredApp['sharedCluster'];
+  /** The drafts with the same `namedDatabase` or `sharedCluster` that were merged into this one. */
   readonly merged?: readonly ApplicationDraft[];
   /** The merged drafts that get an entry in `traffic.entrances`. */
   readonly entrances?: readonly ApplicationDraft[];

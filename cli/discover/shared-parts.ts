@@ -27,10 +27,11 @@ const listDatabaseIds = ({ databaseChoice: { by, candidates } }: ApplicationDraf
 export function noteSharedDatabases(drafts: readonly ApplicationDraft[]): readonly ApplicationDraft[] {
   const findUsers = indexBy(drafts, listDatabaseIds);
   const listNotes = (draft: ApplicationDraft): readonly string[] => {
-    const { namedDatabase, databaseOwner } = draft;
+    const { namedDatabase, databaseOwner, sharedCluster } = draft;
+    const sharedPart = namedDatabase ? `database ${namedDatabase.id}` : `ECS cluster ${sharedCluster}`;
     if (databaseOwner !== undefined)
       return [
-        `it shares the database ${namedDatabase?.id} with ${databaseOwner.name}, so both must move together. They are not one application, because ${databaseOwner.reason}`,
+        `it shares the ${sharedPart} with ${databaseOwner.name}, so both must move together. They are not one application, because ${databaseOwner.reason}`,
       ];
     if (namedDatabase !== undefined) return [];
     return listDatabaseIds(draft).flatMap((id) => {

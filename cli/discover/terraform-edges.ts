@@ -102,11 +102,10 @@ export function listTerraformGateways(
     const host = normalizeHostName(
       asString(attributes['regional_domain_name']) || asString(httpApiConfig?.['target_domain_name']),
     );
-    const arns = findIntegrations(findMappings(domain).map((each) => asString(each['api_id']))).flatMap(
-      listBalancerArns,
-    );
+    const apiIds = dedupeNonEmpty(findMappings(domain).map((each) => asString(each['api_id'])));
+    const arns = findIntegrations(apiIds).flatMap(listBalancerArns);
     const loadBalancerArns = dedupeNonEmpty(arns).filter((arn) => arn.split(':')[3] === region);
     const zoneId = asString(attributes['regional_zone_id']) || asString(httpApiConfig?.['hosted_zone_id']);
-    return host === '' ? [] : [{ domain, host, zoneId, loadBalancerArns }];
+    return host === '' ? [] : [{ domain, host, zoneId, loadBalancerArns, apiIds }];
   });
 }

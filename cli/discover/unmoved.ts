@@ -25,18 +25,23 @@ const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedRes
       ...unmovedResources.items
         .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cacheIds.has(name))
         .filter(({ kind, name }) => kind !== 'aws_db_instance' || !movableIds.has(name.toLowerCase())),
-    ].map(({ kind, name }) => ({ kind, name: `${name} in ${region}` }));
+    ].map((each) => ({ ...each, name: `${each.name} in ${region}` }));
   };
   const resources = [...listUnmovedIn('home'), ...listUnmovedIn('standby'), ...(inventory.unmovedResources ?? [])];
-  return [...new Map(resources.map((each) => [`${each.kind} ${each.name}`, each])).values()];
+  return [...new Map(resources.map((each) => [`${each.kind} ${each.name} ${each.apiId}`, each])).values()];
 });
 
-/** Returns one note for each type of resource that was found and that Muster does not move. */
-export const listUnmovedNotes = (inventory: Inventory): readonly string[] =>
-  [...groupBy(listUnmovedResources(inventory), (each) => each.kind)].map(([kind, resources]) => {
+/** Returns one note for each type of resource that Muster does not move. An API moves with its domain. */
+export function listUnmovedNotes(inventory: Inventory, movedNames: readonly string[]): readonly string[] {
+  const movedApiIds = [...inventory.home.gatewayDomains.items, ...inventory.standby.gatewayDomains.items]
+    .filter(({ domain }) => movedNames.includes(domain))
+    .flatMap(({ apiIds = [] }) => apiIds);
+  const unmoved = listUnmovedResources(inventory).filter(({ apiId = '' }) => !movedApiIds.includes(apiId));
+  return [...groupBy(unmoved, (each) => each.kind)].map(([kind, resources]) => {
     const { label, reason } = UNMOVED_TYPES[kind];
     return `Muster does not move the ${label}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${reason}`;
   });
+}
 
 /** Returns the names of the databases that Muster cannot move, as display text. Empty if none was seen. */
 export const formatUnmovedDatabases = memoize((inventory: Inventory): string =>

@@ -52,7 +52,7 @@ export function listUnmovedAndUnclaimedNotes(
       inventory,
       drafts.flatMap(({ switches }) => switches.map(({ record }) => record)),
     ),
-    ...listUnmovedNotes(inventory),
+    ...listUnmovedNotes(inventory, movedNames),
     ...listWorkerNotes(inventory, new Set(drafts.flatMap((draft) => draft.workers.map((worker) => worker.home)))),
   ];
 }

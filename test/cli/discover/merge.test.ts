@@ -198,3 +198,37 @@ test.each([
   const { text } = await write([...ORDERS, ...[...'abcdef'].flatMap((name) => onFlag(name, 'c1')), ...onFlag('g', id)]);
   expect(text.includes('Also give g health checks of its own')).toBe(isNeeded);
 });
+
+const withOutsideDns = (name: string, variables = {}): Part[] => [
+  ...withoutRecord(inSharedCluster(name, [name], variables)),
+  ['aws_acm_certificate', { arn: arn('acm', HOME, `certificate/${name}`), domain_name: `${name}.other.example` }],
+];
+
+test.each([
+  ['none', [], {}],
+  ['aurora-global', [...ORDERS, ...globalCluster('other')], { DB }],
+])(
+  'a cluster whose DNS is elsewhere becomes one application with the database kind %s',
+  async (kind, databases, variables) => {
+    const parts = [
+      ...databases,
+      ...withOutsideDns('admin', variables),
+      ...['use', 'view', 'inner'].flatMap((name) => withOutsideDns(name)),
+    ];
+    const { members, apps, text, open } = await write(parts);
+    expect(members).toEqual(['use+view+admin']);
+    expect(apps.use.database.kind).toBe(kind);
+    expect(apps.use.services).toHaveLength(4);
+    expect(apps.use.traffic.entrances).toMatchObject(
+      ['view', 'admin'].map((name) => ({ record: `${name}.other.example`, standby: { target: host(STANDBY, name) } })),
+    );
+    expect(text).toMatch(/CHECK: .*they run in the ECS cluster all/);
+    expect(open.join()).toContain('zoneRole');
+    expect((await write(parts, ['view'])).apps.use.services).toHaveLength(3);
+  },
+);
+
+test('load balancers of one cluster stay separate if their services name different databases', async () => {
+  const sites = ['a', 'b'].flatMap((name) => [...globalCluster(name), ...withOutsideDns(name, { DB: writer(name) })]);
+  expect((await write(sites)).members).toEqual(['a', 'b']);
+});
