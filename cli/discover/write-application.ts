@@ -44,7 +44,7 @@ export function renderServices(draft: ApplicationDraft, pair: RegionPair): strin
     ];
   }
   if (services.isComplete && unclaimedServices.length === 0)
-    return ['    services: [] # there is none in both regions'];
+    return ['    services: [] # no ECS service or Auto Scaling group runs it in both regions'];
   return [
     renderFillIn(
       'services',
