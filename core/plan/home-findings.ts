@@ -61,7 +61,9 @@ export function describeHomeFindings(
 ): { readonly warnings: readonly string[]; readonly notice: string } {
   // A writer at home needs no comparison with the standby, and a rebuilt cluster gets the writer's version.
   const isRelevant = ({ check }: HomeFinding): boolean =>
-    check === 'images' || !(isWriterHome || (check === 'engine-versions' && plan.rebuild !== undefined));
+    check === 'images' ||
+    check === 'standby-write' ||
+    !(isWriterHome || (check === 'engine-versions' && plan.rebuild !== undefined));
   const findings = [...listRecordFindings(app, topology), ...(topology.homeFindings ?? []).filter(isRelevant)];
   const warnings = findings.flatMap((finding) => {
     if (finding.state === 'found') return formatProblem(finding);

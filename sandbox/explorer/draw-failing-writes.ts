@@ -1,5 +1,5 @@
 import type { Random } from '../../simulator/random.ts';
-import { ONE_STALE_TASK } from './failing-writes.ts';
+import { ONE_STALE_TASK, STANDBY_CANNOT_WRITE } from './failing-writes.ts';
 import { pick } from './lots.ts';
 import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type Run } from './run.ts';
 
@@ -12,12 +12,15 @@ const FAULTS = [
   { what: ONE_STALE_TASK },
   { what: ONE_STALE_TASK },
 ];
+const TABLE_FAULTS: typeof FAULTS = [{ what: STANDBY_CANNOT_WRITE }];
 
 /** Turns a few stories into one promote, before, during or after which only writes fail. The setup stays as it was drawn. */
 export function withFailingWrites(random: Random, run: Run, isPossible: (what: string) => boolean): Run {
   const [first] = run.acts;
-  if (first?.operation !== 'move' || random.next() >= 1 / 16) return run;
-  const { notice_min, ...fault } = pick(random, FAULTS);
+  // Few setups have only tables, so a larger share of them gets its fault.
+  const hasOnlyTables = isPossible(STANDBY_CANNOT_WRITE);
+  if (first?.operation !== 'move' || random.next() >= (hasOnlyTables ? 1 / 4 : 1 / 16)) return run;
+  const { notice_min, ...fault } = pick(random, hasOnlyTables ? TABLE_FAULTS : FAULTS);
   if (!isPossible(fault.what)) return run;
   const act: Act = {
     ...PLAIN_ACT,

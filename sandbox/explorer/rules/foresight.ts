@@ -1,6 +1,8 @@
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { findIdleWriteObstacle, hasIdleWriteCheck } from '../../../core/plan/idle-write.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { DELETIONS } from '../deletions.ts';
+import { STANDBY_CANNOT_WRITE } from '../failing-writes.ts';
 import { movesUsers } from '../stage.ts';
 import type { Rule } from './rule.ts';
 
@@ -28,6 +30,15 @@ export const FORESIGHT: Readonly<Record<string, Rule>> = {
         // A move back to users who never left turns no routing control.
         const isHarmless = fault === 'safety-rule' && routedTo === plan.to;
         if (fault !== undefined && !isHarmless) fail(`the ${plan.kind} has begun despite ${fault}`);
+        const isWriteForeseeable =
+          stage.faults.has(STANDBY_CANNOT_WRITE) &&
+          plan.to === app.config.standby &&
+          routedTo === plan.from &&
+          !('closed' in setup) &&
+          setup['needsWriter'] !== 'unsaid' &&
+          hasIdleWriteCheck(app.config) &&
+          findIdleWriteObstacle(stage.world.config, app.name, app.config, 'standby') === undefined;
+        if (isWriteForeseeable) fail(`the ${plan.kind} has begun despite ${STANDBY_CANNOT_WRITE}`);
         if (setup['longDrain'] === true && stage.faults.size === 0)
           fail(`the ${plan.kind} has begun despite a long drain`);
       },

@@ -82,6 +82,8 @@ test('every readiness check has a test case with a broken standby', () => {
     new Set([
       ...BREAKS.map(([id]) => id),
       ...MEANS_CHECK_IDS,
+      // The test write needs them too: test/sim/stories/standby-write.test.ts.
+      'standby-write',
       ...DELETIONS.flatMap(({ checks }) => Object.values(checks)),
     ]),
   ).toEqual(new Set(READINESS_CHECK_IDS));

@@ -28,6 +28,7 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
 // The example has no Auto Scaling group (checks.ec2.test.ts), no steps of its own (checks/own-steps.test.ts), is not armed,
 // and serves from home. It has no driver (checks.drivers.test.ts), and no deployed Muster (test/sim/own-means.test.ts).
 // A failed read never makes `execution-roles` unknown (execution-roles.test.ts).
+// `standby-write` reads nothing from AWS (test/sim/stories/standby-write.test.ts).
 describe.each(
   READINESS_CHECK_IDS.filter(
     (id) =>
@@ -39,6 +40,7 @@ describe.each(
       id !== 'read-replica' &&
       id !== 'isolation' &&
       id !== 'armed' &&
+      id !== 'standby-write' &&
       id !== 'both-regions' &&
       id !== 'traffic-switch' &&
       id !== 'switches' &&
