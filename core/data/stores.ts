@@ -50,3 +50,9 @@ export function getLargestLoss_s(
     ? unknown(`${unmeasuredStore.name}: ${unmeasuredStore.how}`)
     : known(max_s);
 }
+
+/** Returns whether a loss of zero is only expected, because a table's last writes may still be on their way. */
+export const hasUnconfirmedStore = (storeLosses: readonly StoreLoss[] | null | undefined): boolean =>
+  storeLosses?.some(({ isUnconfirmed }) => isUnconfirmed) === true;
+
+export const hasTables = (app: AppWithStores): boolean => listStoresOfKind(app, 'dynamodb-table').length > 0;

@@ -9,6 +9,7 @@ import type { Result } from '../base/result.ts';
 import { err, ok } from '../base/result.ts';
 import { formatCount } from '../base/units.ts';
 import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
+import { hasTables } from '../data/stores.ts';
 import { findDialObstacle } from '../traffic/endpoint-health.ts';
 import { findRotationRules } from '../traffic/kinds.ts';
 import { listTakeOutProblems } from '../traffic/rotation.ts';
@@ -70,7 +71,7 @@ export function planTakeOut(
     facts: {
       ...buildFacts(
         topology,
-        `${growth ?? ''}No data is lost. If ${home} fails too, ${rules.serviceName} uses both regions again.`,
+        `${growth ?? ''}${hasTables(app) ? 'Late table writes may be overwritten' : 'No data is lost'}. If ${home} fails too, ${rules.serviceName} uses both regions again.`,
       ),
       ...toLoadFacts(load),
       ...toAllowListFacts(app, topology),

@@ -1,9 +1,9 @@
 import { known } from '../../base/observed.ts';
 import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
-import { getLargestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
+import { getLargestLoss_s, hasUnconfirmedStore, NO_STORE_REASON } from '../../data/stores.ts';
 import type { MovePlan, Plan, PlanFacts } from '../../plan/plan.ts';
 import { quoteForReport } from './block-kit.ts';
-import { formatLateDeliveryNotice, formatStoreLosses } from './stores.ts';
+import { formatStoreLosses, formatUnconfirmedLoss, listLateWriteNotices } from './stores.ts';
 import { formatDuration, formatSlackDateTime } from './text.ts';
 
 /**
@@ -11,9 +11,10 @@ import { formatDuration, formatSlackDateTime } from './text.ts';
  * observed.
  */
 export function formatLoss(plan: MovePlan, facts: PlanFacts, plannedAt: string): string {
-  const storesText = formatStoreLosses(facts.data, true);
-  const deliveryNote =
-    plan.forced && storesText !== '' ? `. ${formatLateDeliveryNotice(plan.from, facts.data)}`.replace(/\.$/, '') : '';
+  const storesText = formatStoreLosses(facts.data, true) || (formatUnconfirmedLoss(facts.data) ?? '');
+  const deliveryNote = listLateWriteNotices(plan, facts.data)
+    .map((notice) => `. ${notice.replace(/\.$/, '')}`)
+    .join('');
   if (isWriterMove(plan)) {
     const databaseText = formatDatabaseLoss(plan, facts, plannedAt);
     return storesText === '' ? databaseText : `${databaseText}. Beside the database: ${storesText}${deliveryNote}`;
@@ -59,7 +60,7 @@ export function formatLossShort(
     return method === 'failover' || method === 'detach'
       ? 'data loss UNKNOWN: not measurable'
       : 'data loss not measured';
-  if (maxLoss_s.value === 0) return 'no data lost';
+  if (maxLoss_s.value === 0) return hasUnconfirmedStore(data) ? 'no data loss expected' : 'no data lost';
   const unmeasuredNote =
     unmeasuredCount === 0 ? '' : `, ${unmeasuredCount} store${unmeasuredCount === 1 ? '' : 's'} not measured`;
   return `at most ${formatDuration(Math.ceil(maxLoss_s.value))} of writes lost${unmeasuredNote || formatStillDownNote(getLossIfStillDown_s({ data, lossIfStillDown_s }))}`;

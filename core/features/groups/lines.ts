@@ -72,7 +72,9 @@ export function formatGroupSummary(
   ];
   // Include the unmeasured stores of every application, because each may lose more than the worst measured store.
   const storeLosses = plans.flatMap(({ facts }) =>
-    (facts.data ?? []).filter(({ loss }) => facts === worst.facts || loss === 'not-measured'),
+    (facts.data ?? []).filter(
+      ({ isUnconfirmed, loss }) => facts === worst.facts || isUnconfirmed || loss === 'not-measured',
+    ),
   );
   const worstLossText = formatLossShort(worst.plan, { expectedLoss_s: worst.facts.expectedLoss_s, data: storeLosses });
   return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLossText}.`, ...listStaleDatabaseWarnings(plans)];

@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { hasUnconfirmedStore } from '../../data/stores.ts';
 import { findProbableLoss, formatDowntime, formatUpperBound, getDowntimeRange } from '../../engine/format/figures.ts';
-import { formatStoreLosses } from '../../engine/format/stores.ts';
+import { formatStoreLosses, formatUnconfirmedLoss } from '../../engine/format/stores.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { Outage, Report } from '../../engine/report.ts';
@@ -152,10 +153,11 @@ function evaluateLossCriterion(
   report: Report | undefined,
 ): ReportCriterion {
   const criterion = toCriterion('Data loss (RPO)', target_s, loss, report?.rpoHow ?? '');
-  const storesText = stripMrkdwn(formatStoreLosses(report?.data, true));
+  const storesText = stripMrkdwn(formatStoreLosses(report?.data, true) || (formatUnconfirmedLoss(report?.data) ?? ''));
   const hasUnmeasuredStore = report?.data?.some(({ loss }) => loss === 'not-measured') === true;
   return {
     ...criterion,
+    ...(report?.rpo_s === 0 && hasUnconfirmedStore(report.data) && { measured: 'none expected' }),
     ...(hasUnmeasuredStore && criterion.verdict === 'met'
       ? ({ verdict: 'not measured', conclusion: 'not proven' } as const)
       : {}),

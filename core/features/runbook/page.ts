@@ -95,7 +95,7 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
 
 const MODE_TEXTS = {
   forced: { title: 'forced', intro: 'What was not copied is lost. Do not wait for home.' },
-  planned: { title: 'planned', intro: 'Nothing is lost. Home must answer.' },
+  planned: { title: 'planned', intro: 'No loss is expected. Home must answer.' },
 } as const satisfies Record<MoveMode, object>;
 
 /**

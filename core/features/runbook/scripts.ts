@@ -6,7 +6,7 @@ import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
-import { listSingleWriterTables } from '../../data/stores.ts';
+import { hasTables, listSingleWriterTables } from '../../data/stores.ts';
 import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatNeededPrograms } from './advice.ts';
@@ -40,7 +40,10 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
     databaseRunbook.manualFailbackSection === null ? help : 'stops and points to runbook.md: this move needs people';
   const promoteUsage: UsageRows = [
     ['', 'looks at both regions, and proposes what loses least'],
-    ['switchover', toPlannedMoveHelp('planned: nothing is lost, home must answer')],
+    [
+      'switchover',
+      toPlannedMoveHelp(`planned: ${hasTables(app) ? 'no loss is expected' : 'nothing is lost'}, home must answer`),
+    ],
     ['failover', 'forced: what was not copied is lost'],
   ];
   const renderScript = (
@@ -112,6 +115,7 @@ function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): 
     ),
   ];
   return [
+    ...(hasTables(app) ? ["PLANNED_LOSS='No loss is expected, but late table writes may be overwritten'"] : []),
     HELPERS_BASH,
     CAPACITY_BASH,
     ...new Set(app.services.map((service) => getComputeRules(service).script)),

@@ -1,5 +1,5 @@
 import { needsWritesStopped } from '../../data/kinds.ts';
-import { getLargestLoss_s } from '../../data/stores.ts';
+import { getLargestLoss_s, hasUnconfirmedStore } from '../../data/stores.ts';
 import { formatStillDownNote } from '../../engine/format/loss.ts';
 import { formatDuration, quoteFirstSentence } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -53,7 +53,9 @@ export function describePlanChange(
 function formatMoveEffect({ facts, plan }: PlanWithFacts): string {
   if (plan.forced) return 'moves by force';
   const loss_s = getLargestLoss_s(facts.expectedLoss_s, facts.data);
-  return loss_s.known && loss_s.value === 0 ? 'moves without loss' : 'makes a planned move';
+  return loss_s.known && loss_s.value === 0 && !hasUnconfirmedStore(facts.data)
+    ? 'moves without loss'
+    : 'makes a planned move';
 }
 
 /** Explains Approve and Decline when Muster proposes a fallback, such as a failover, for a database move that is stuck. */

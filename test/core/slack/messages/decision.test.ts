@@ -30,11 +30,9 @@ test('a failback that waits for data stores to replicate announces no data loss'
   expect(second).toContain('bucket photos: at most 31 min 40 s');
 });
 
-test('a forced move says that AWS delivers missing table and bucket writes when home recovers', () => {
+test('a forced move says that AWS delivers a bucket’s missing objects when home recovers', () => {
   const words = root(over({}, { data: [LATE] }));
-  expect(words).toContain(
-    'AWS delivers missing writes to tables and buckets when us-east-1 recovers, except failed copies.',
-  );
+  expect(words).toContain('AWS delivers missing objects when us-east-1 recovers, except failed copies.');
   expect(root(over({}, { data: [{ ...LATE, loss: 'none' }] }))).not.toContain('AWS delivers');
   const faults = [{ kind: 'failed', says: 'S3 could not copy 3 objects' }] as const;
   expect(root(over({}, { data: [{ ...LATE, faults }] }))).not.toContain('AWS delivers');
@@ -221,4 +219,11 @@ test.each([
   expect(formatDecisionLines({ ...operation, facts }, config).join()).toContain(
     `A switchover needs RDS in us-east-1 (${word} now).`,
   );
+});
+
+test('a forced move says once for all tables that a late write may be lost for good', () => {
+  const data = ['orders', 'carts'].map(
+    (name): StoreLoss => ({ kind: 'dynamodb-table', name, loss: 'not-measured', rpo_s: null, how: '' }),
+  );
+  expect(root(over({}, { data })).match(/lost for good|AWS delivers/g)).toEqual(['lost for good']);
 });
