@@ -62,7 +62,7 @@ export function describeRedirect(
   const { detail } = answer.value;
   return answer === target && isDirectSuccess(placement.users)
     ? {
-        what: `the load balancer in ${app.standby} only redirects (${detail}), so the application there may not work`,
+        what: `the health endpoint in ${app.standby} only redirects (${detail}), so the application there may not work`,
         fix: 'let it answer verify.healthUrl with 2xx',
       }
     : {

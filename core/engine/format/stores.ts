@@ -69,7 +69,7 @@ export const mayLackWrites = (stores: readonly StoreLoss[] | undefined, kind: St
 export function listLateTableNotices({ to }: Move, stores: readonly StoreLoss[] | undefined): readonly string[] {
   if (mayLackWrites(stores, 'dynamodb-table'))
     return [
-      `Table writes that had not reached ${to} arrive when replication resumes. If the same item is written there first, the older write is lost for good.`,
+      `Table writes that have not reached ${to} arrive when replication resumes. If the same item is written there first, the older write is lost for good.`,
     ];
   return hasUnconfirmedStore(stores) ? ['If both regions write one item during the move, the newer write wins.'] : [];
 }

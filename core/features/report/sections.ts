@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
-import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
+import { formatDuration, formatUtc, getElapsed_s, NO_DATABASE_TITLE } from '../../engine/format/text.ts';
 import { isMove } from '../../plan/plan.ts';
 import type { Instruction, OperationReport } from './content.ts';
 import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
@@ -77,6 +77,13 @@ function describeMode({ nature, result, scope }: OperationReport): string {
   return MODE_DESCRIPTIONS[nature];
 }
 
+/** Returns a row about the database, unless the application has none. */
+const listDatabaseRows = (
+  { database }: OperationReport['scope'],
+  label: string,
+  text: string,
+): readonly (readonly [string, string])[] => (database === NO_DATABASE_TITLE ? [] : [[label, text]]);
+
 function buildOverviewSections(report: OperationReport): readonly ReportSection[] {
   const { scope, plan, scenario, result } = report;
   return [
@@ -106,7 +113,7 @@ function buildOverviewSections(report: OperationReport): readonly ReportSection[
     buildFactsSection('scope', 'Scope', [
       ['Application', report.application],
       ['Regions', scope.from === scope.to ? scope.to : `${scope.from} to ${scope.to}`],
-      ['Database', scope.database],
+      ...listDatabaseRows(scope, 'Database', scope.database),
       ['Services', [scope.services.join(', ') || 'none', ...(scope.counts ?? [])].join('. ')],
       ['Traffic', scope.traffic],
       ...(scope.entrances ?? []).map(({ record, says, target }) => [record, `To ${target}. ${says}`] as const),
@@ -160,7 +167,7 @@ const buildApprovalSections = ({ participants, decisions, votes }: OperationRepo
 export const formatSpanDuration = ({ at, until }: Pick<TimelineSpan, 'at' | 'until'>): string =>
   until === null ? 'not finished' : until === at ? '' : formatDuration(getElapsed_s(at, until));
 
-function buildOutcomeSections({ timeline, result, checks, data }: OperationReport): readonly ReportSection[] {
+function buildOutcomeSections({ timeline, result, checks, data, scope }: OperationReport): readonly ReportSection[] {
   return [
     buildTableSection(
       'timeline',
@@ -181,7 +188,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
       ? []
       : [
           buildFactsSection('result', 'Where things were at the end', [
-            ['Writer', result.writer],
+            ...listDatabaseRows(scope, 'Writer', result.writer),
             ['Traffic', result.traffic],
             ['Old region fenced', result.fence],
             ['Standby', result.standby],
@@ -192,7 +199,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
       : [
           buildTableSection(
             'stores',
-            'Data beside the database',
+            'Tables and buckets',
             ['Store', 'Writes lost', 'How it was measured'],
             data.map((store) => [formatStoreName(store), formatStoreLoss(store), store.how]),
             'none',

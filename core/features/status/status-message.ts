@@ -122,10 +122,11 @@ function formatPromoteLines({
 }: ApplicationStatus): readonly string[] {
   if (operation !== null || !promote.ready || shortServices !== undefined || home.isUnconfirmed) return [];
   const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
+  const methodNote = promote.method === 'none' ? '' : ` ${quoteText(methodWhy)}`;
   const [minDowntime_s, maxDowntime_s] = downtime_s;
   return [
     ...formatStayAdvice(whyNotToMove),
-    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote))}. ${quoteText(methodWhy)} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
+    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote))}.${methodNote} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
     ...notices.slice(0, 6).map((notice) => `• ${quoteNotice(notice)}`),
   ];
 }
@@ -146,7 +147,7 @@ function formatHome(status: ApplicationStatus): readonly string[] {
 }
 
 function formatDatabase({ database, home, standby }: ApplicationStatus): readonly string[] {
-  if (database === null) return ['• *Database:* none.'];
+  if (database === null) return [];
   const { globalCluster, lag_ms, lagAge_s, lagWhy, resynchronising: resyncingRegions, status, why, writer } = database;
   const sinceText = standby.missingSince === null ? '' : ` since ${formatSlackDateTime(standby.missingSince)}`;
   // RDS also reports `pending-resync` for a lost region, where no resynchronisation is running.

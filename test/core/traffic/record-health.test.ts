@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { CheckContext } from '../../../core/checks/check.ts';
 import { readTrafficRecords } from '../../../core/traffic/read-records.ts';
-import { checkRecordHealthChecks } from '../../../core/traffic/record-health.ts';
+import { checkRecordHealthChecks, checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
 import { checkCalculatedHealthCheck } from '../../../core/traffic/stop/checks.ts';
 import { answering, NOW } from '../features/readiness/world.ts';
 import { config } from '../fixture.ts';
@@ -84,4 +85,13 @@ test('with `homeCheckId`, the PRIMARY record needs a calculated health check tha
   expect(await look(2, traffic.healthCheckId, 'own')).toEqual([]);
   expect(await look(1, traffic.healthCheckId, 'own')).toEqual(['not-calculated hc']);
   expect(await look(1, 'own')).toEqual(['not-calculated hc']);
+});
+
+test('a health check of a gateway is pointed at its stage, because its target serves no API', async () => {
+  const traffic = { ...blog.traffic, home: { target: 'd-abc123.execute-api.us-east-2.amazonaws.com' } };
+  const read = async () => ({ FullyQualifiedDomainName: traffic.record });
+  const context = { app: { ...blog, traffic }, fleet: {}, read } as unknown as CheckContext;
+  expect(await checkRoutingHealthChecks(context, ['hc'], [])).toMatchObject([
+    { fix: expect.stringContaining('the stage’s own URL') },
+  ]);
 });

@@ -220,7 +220,9 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
 test('readiness lists a check that cannot run under "Not checked"', async () => {
   const { passed, lines } = await checkAccount({ config: behindApiGateway('Z2OJLYMUO9EFXC') }, report);
   expect(passed).not.toContain('web-acls');
-  expect(lines.at(-1)).toMatch(/^Not checked: .*the listeners, certificates and protection of .*its compute/);
+  expect(lines.at(-1)).toMatch(
+    /^Not checked: .*the mappings, certificates and protection of .*old code in the standby/,
+  );
 });
 
 test.each([

@@ -4,7 +4,7 @@ import { buildShape, type Word } from './shape.ts';
 import { type Story, tellStory } from './story.ts';
 
 async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
-  const changes = { stores: { areStrong: words.includes('armed') } };
+  const changes = words.includes('armed') ? ({ stores: { areStrong: true } } as const) : {};
   expect(await tellStory(buildShape(['no-db', 'table', 'record', ...words]), tell, { changes })).toEqual([]);
 }
 
