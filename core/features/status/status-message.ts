@@ -113,6 +113,7 @@ function formatFence(fence: FenceStatus, { application, followUps, home, standby
 }
 
 function formatPromoteLines({
+  database,
   mode = 'move',
   home,
   measured: measuredMoves,
@@ -122,11 +123,11 @@ function formatPromoteLines({
 }: ApplicationStatus): readonly string[] {
   if (operation !== null || !promote.ready || shortServices !== undefined || home.isUnconfirmed) return [];
   const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
-  const methodNote = promote.method === 'none' ? '' : ` ${quoteText(methodWhy)}`;
+  const methodNote = database === null ? '' : ` ${quoteText(methodWhy)}`;
   const [minDowntime_s, maxDowntime_s] = downtime_s;
   return [
     ...formatStayAdvice(whyNotToMove),
-    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote))}.${methodNote} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
+    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote, database))}.${methodNote} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
     ...notices.slice(0, 6).map((notice) => `• ${quoteNotice(notice)}`),
   ];
 }
