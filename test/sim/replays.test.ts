@@ -4,7 +4,7 @@ import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { createInProcessPlayer } from '../../cli/explore-pool.ts';
 import { parseRun } from '../../sandbox/explorer/run.ts';
 
-/** Shrunk runs that once broke a rule. */
+/** Shrunk runs that once broke a rule, and runs with settings that CI's seeds do not draw. */
 const KEPT = JSON.parse(readFileSync(new URL('once-failed.json', import.meta.url), 'utf8')) as {
   readonly name: string;
   /** The run is about two writers, lost writes or a false "served", so every run of CI plays it. */

@@ -30,11 +30,12 @@ const UNUSED_REGION_FAILURE_TEXTS = {
  */
 export function formatHomeLines(
   {
+    hasFailingEntrance,
     home,
     lag,
     repairs,
     users,
-  }: Pick<PlanFacts, 'home' | 'lag'> & {
+  }: Pick<PlanFacts, 'hasFailingEntrance' | 'home' | 'lag'> & {
     readonly repairs?: string | undefined;
     readonly users?: Pick<JudgedUsers, 'alertSince' | 'isNameClosed' | 'writeDoubt' | 'writeFailure' | 'writeWarning'>;
   },
@@ -59,6 +60,7 @@ export function formatHomeLines(
   );
   const doesPageSpeakForUsers =
     !areUsersElsewhere &&
+    !hasFailingEntrance &&
     (users?.alertSince ?? users?.writeFailure ?? users?.writeDoubt ?? users?.writeWarning ?? users?.isNameClosed) ===
       undefined;
   const workingTexts = listParts('healthy').map(

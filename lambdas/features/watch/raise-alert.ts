@@ -71,10 +71,13 @@ export async function editPageFailure(
 
 const renderText = (text: string): Message => ({ text: text.replaceAll('*', ''), blocks: [section(text)] });
 
-export const tryPost = async (target: WatchTarget, text: string, dedupeKey: string): Promise<boolean> =>
+/** `name` has the applications whose approvers get the message if the channel is unusable. */
+type Audience = Pick<WatchTarget, 'config' | 'environment'> & { readonly name: string | readonly string[] };
+
+export const tryPost = async (target: Audience, text: string, dedupeKey: string): Promise<boolean> =>
   (await postText(target, text, dedupeKey)) !== undefined;
 
-async function postText(target: WatchTarget, text: string, dedupeKey: string): Promise<MessageRef | undefined> {
+async function postText(target: Audience, text: string, dedupeKey: string): Promise<MessageRef | undefined> {
   const { config, environment, name } = target;
   const slack = await connectSlack(environment, config.slack.command, { retries: 0 });
   const result = await postToChannelOrApprovers(target, slack, renderText(text), dedupeKey);

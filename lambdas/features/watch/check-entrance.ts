@@ -1,0 +1,42 @@
+import { isRefusalStatus } from '../../../core/aws/front.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import type { EntranceAnswer } from '../../../core/features/watch/entrances.ts';
+import { CONCLUSIVE_WAIT_MS, doChecksPass } from '../../../core/plan/checks.ts';
+import type { EntrancePlace } from '../../../core/plan/entrance-health.ts';
+import { isRedirectStatus } from '../../../core/plan/http-status.ts';
+import { createLimiter } from '../../base/limiter.ts';
+import { type HealthReply, type HealthSample, sampleHealth } from '../../plan/health-requests.ts';
+
+// Together these take at most 400 of `applicationSockets`, so no batch is cut short or waits past its deadline.
+const singleChecks = createLimiter(100);
+const batches = createLimiter(30);
+
+/** Requests an entrance's `healthUrl`. Returns undefined if Muster could not send all requests, or not in time. */
+export const checkEntrance = (
+  entrance: ApplicationConfig,
+  place: EntrancePlace,
+  checkCount: number,
+  startBy_ms: number,
+): Promise<EntranceAnswer | undefined> =>
+  (checkCount === 1 ? singleChecks : batches).run(async () => {
+    if (Date.now() > startBy_ms) return undefined;
+    const side = place === 'users' ? undefined : place;
+    return toAnswer(await sampleHealth(entrance, side, { timeout_ms: CONCLUSIVE_WAIT_MS, checkCount }), checkCount);
+  });
+
+const isRefusal = ({ status = 0 }: HealthReply): boolean =>
+  isRedirectStatus(status) || isRefusalStatus(status) || status === 429;
+
+function toAnswer({ health, replies }: HealthSample, checkCount: number): EntranceAnswer | undefined {
+  if (health.known && health.value.hasNoAddress) return { kind: 'fails', detail: health.value.detail };
+  if (replies.length < checkCount) return undefined;
+  if (!health.known || health.value.result === 'fenced') return { kind: 'inconclusive', detail: '' };
+  // A rate limit may refuse a part of the batch. The other requests still show what users get.
+  const admitted = replies.filter((reply) => !isRefusal(reply)).map(({ answer }) => answer);
+  const failed = admitted.filter(({ result }) => result !== 'ok');
+  const { detail } = failed[0] ?? health.value;
+  if (admitted.length === 0) return { kind: 'refused', detail };
+  if (health.value.isTurnedAway) return { kind: 'dropped', detail };
+  const doesPass = doChecksPass({ ok: admitted.length - failed.length, of: admitted.length });
+  return { kind: doesPass ? 'passes' : 'fails', detail };
+}

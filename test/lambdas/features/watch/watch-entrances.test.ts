@@ -1,0 +1,78 @@
+import { beforeEach, expect, test, vi } from 'vitest';
+import { toEvents } from '../../../../core/engine/ledger.ts';
+import { listEntranceHealth } from '../../../../core/engine/watch-findings.ts';
+import { checkEntrance } from '../../../../lambdas/features/watch/check-entrance.ts';
+import { shop } from '../../../core/fixture.ts';
+import { API, withApi } from '../../entrances-fixture.ts';
+import { type Net, net } from '../../web.ts';
+import { CONFIG, ledger, slack, useWatchedShop, watched } from './watched-shop.ts';
+
+useWatchedShop();
+
+const app = withApi(shop());
+const UNSENT = Object.assign(new Error('EMFILE'), { code: 'EMFILE' });
+
+/** Runs the watch a minute later. Returns the public name's state, and how many requests it got. */
+async function run(reply: (nth: number) => ReturnType<Net['ask']>, mainStatus = 200): Promise<string> {
+  let count = 0;
+  net.ask = ({ host, servername }) =>
+    host === '192.0.2.9' ? reply(count++) : { status: servername === API ? 200 : mainStatus };
+  vi.setSystemTime(Date.now() + 60_000);
+  expect((await watched({}, undefined, { ...CONFIG, applications: { shop: app } })).run.failure).toBeUndefined();
+  const events = toEvents(ledger.streams.get(ledger.watch('shop/entrances')) ?? []);
+  return `${listEntranceHealth(app, events)[0]?.state} ${count}`;
+}
+const countPosts = (): number => slack.posted.filter((text) => text.includes(API)).length;
+const pass = () => ({ status: 200 });
+const fail = () => ({ status: 503 });
+
+beforeEach(async () => {
+  const { resolve } = net;
+  net.resolve = (resolver, name, type) => (name === API ? ['192.0.2.9'] : resolve(resolver, name, type));
+  await run(pass);
+});
+
+test('only a change gets a batch and a record', async () => {
+  expect([await run(pass), await run(fail), await run(fail), await run(pass)]).toEqual([
+    'passes 1',
+    'fails 11',
+    'fails 1',
+    'passes 11',
+  ]);
+  expect(await run((nth) => (nth === 0 ? fail() : pass()))).toBe('passes 11');
+  expect(ledger.streams.get(ledger.watch('shop/entrances'))).toHaveLength(3);
+});
+
+test.each([0, 1, 2])('a failure neither begins nor ends if Muster can send only %i requests', async (count) => {
+  expect(await run((nth) => (nth < count ? fail() : UNSENT))).toMatch(/^passes/);
+  await run(fail);
+  for (let runs = 0; runs < 4; runs += 1) expect(await run((nth) => (nth < count ? pass() : UNSENT))).toMatch(/^fails/);
+  expect(countPosts()).toBe(0);
+});
+
+test('a rate limit on the batch does not hide a failure', async () => {
+  expect(await run((nth) => (nth < 5 ? fail() : { status: 429 }))).toBe('fails 11');
+});
+
+test('a passing entrance gets no request during an outage', async () => {
+  expect([await run(fail, 503), await run(fail, 503)]).toEqual(['passes 0', 'passes 0']);
+});
+
+test('a message that Slack rejects is posted by the next run, once', async () => {
+  const { answer } = slack;
+  slack.answer = { ok: false, error: 'internal_error' };
+  for (let runs = 0; runs < 4; runs += 1) await run(fail);
+  slack.answer = answer;
+  slack.posted.length = 0;
+  await run(fail);
+  await run(fail);
+  expect(countPosts()).toBe(1);
+});
+
+test('hanging batches are sent whole, and none starts after the deadline', async () => {
+  net.ask = () => 'silence';
+  net.sent.length = 0;
+  const answers = Promise.all(Array.from({ length: 200 }, () => checkEntrance(app, 'users', 10, Date.now() + 1_000)));
+  await vi.runAllTimersAsync();
+  expect([(await answers).filter(Boolean).length, net.sent.length]).toEqual([30, 300]);
+});
