@@ -7,10 +7,10 @@ import type { Order } from './parts/users.ts';
 import { operate, type Played, printExcerpt, type Request } from './people.ts';
 import { HOME, type Region, STANDBY } from './shop.ts';
 import { narrate, waitFor } from './support.ts';
-import type { World } from './world.ts';
+import type { BaseWorld, World } from './world.ts';
 
 /** Returns an order that users send from now on, when the region has confirmed it. */
-export function waitForOrder({ orders }: World, region: Region): Promise<Order> {
+export function waitForOrder({ orders }: BaseWorld, region: Region): Promise<Order> {
   const now_ms = Date.now();
   return waitFor(`an order in ${region}`, () => orders.find((one) => one.sent_ms > now_ms && one.region === region));
 }

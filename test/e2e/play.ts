@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { SCENARIOS } from './scenarios.ts';
 import { RESOLVER } from './shop.ts';
 import { execute, narrate } from './support.ts';
-import { startWorld, type WorldSettings } from './world.ts';
+import { startServerlessWorld, startWorld, type WorldSettings } from './world.ts';
 
 /** The first process of a scenario's namespaces (namespace.ts). When it ends, the kernel ends every part. */
 
@@ -42,8 +42,18 @@ process.on('uncaughtException', fail);
 // The pipe closes when `npm run e2e` ends, however it ends.
 process.stdin.on('close', () => process.exit(1)).resume();
 
+async function playIn<T>(
+  start: (settings: WorldSettings) => Promise<T>,
+  play: (world: T) => Promise<void>,
+): Promise<void> {
+  const world = await start(JSON.parse(settings) as WorldSettings);
+  narrate('Every part is up');
+  await play(world);
+}
+
 await prepareNamespace().catch(fail);
-const world = await startWorld(JSON.parse(settings) as WorldSettings).catch(fail);
-narrate('Every part is up');
-await scenario.play(world).catch(fail);
+await (scenario.database === 'global-table'
+  ? playIn(startServerlessWorld, scenario.play)
+  : playIn(startWorld, scenario.play)
+).catch(fail);
 process.exit(0);

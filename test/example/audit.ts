@@ -5,7 +5,7 @@ import { SecretsManager } from '@aws-sdk/client-secrets-manager';
 import type { Audit, Finding } from '../../cli/audit/result.ts';
 import { openTeam } from '../cli/team.ts';
 import { HOME, STANDBY } from './account.ts';
-import type { Trial } from './stages.ts';
+import type { Trial } from './example.ts';
 
 /** A line of calls.jsonl, which serve.py writes. */
 interface RecordedCall {

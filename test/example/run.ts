@@ -1,18 +1,21 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { installTools, MissingError, TOOLS } from '../../scripts/tools.ts';
-import { ROOT } from '../contract/sources.ts';
 import { Account, CREDENTIALS, DOMAIN } from './account.ts';
-import { LAST_STAGES, STAGES, type Stage, type Trial } from './stages.ts';
+import type { Example, Stage, Trial } from './example.ts';
+import { SERVERLESS } from './serverless.ts';
+import { SHOP } from './shop.ts';
 
-const USAGE = `usage: npm run example -- [--keep]
+const EXAMPLES: Readonly<Record<string, Example>> = { serverless: SERVERLESS, shop: SHOP };
+const USAGE = `usage: npm run example -- [--keep] [${Object.keys(EXAMPLES).join('] [')}]
 
-  Applies examples/shop with Terraform to moto on loopback, rehearses its muster.yaml, plans it again and destroys it.
+  Applies each example with Terraform to moto on loopback, rehearses its muster.yaml, plans it again and destroys it.
+  The default is all examples.
   --keep  keeps the folder of a run that passes, too
 
 exit status: 0 passed, 1 failed, 2 wrong usage, or this machine lacks something`;
@@ -70,7 +73,6 @@ async function collectOutput(child: ChildProcess, folder: string): Promise<reado
 }
 
 async function startTrial(folder: string): Promise<Trial> {
-  cpSync(join(ROOT, 'examples/shop'), join(folder, 'shop'), { recursive: true });
   const endpoint = `http://127.0.0.1:${await startMoto(folder)}`;
   const account = new Account(endpoint);
   const zoneId = await account.createZone();
@@ -104,31 +106,43 @@ async function startTrial(folder: string): Promise<Trial> {
   return { folder, account, zoneId, execute };
 }
 
-async function main(args: readonly string[]): Promise<number> {
-  if (args.some((arg) => arg !== '--keep')) {
-    console.log(USAGE);
-    return args.includes('--help') ? 0 : 2;
-  }
-  await installTools('example');
+/** Plays the example in an account of its own. Returns whether each stage has passed. */
+async function playExample({ stages, lastStages }: Example, keepsFolder: boolean): Promise<readonly boolean[]> {
   const [folder, began_ms] = [mkdtempSync(join(tmpdir(), 'muster-example-')), Date.now()];
   console.log(`Terraform's output goes to ${join(folder, 'commands.log')}`);
   const trial = await startTrial(folder);
-  let [passed, failed] = [0, 0];
+  const results: boolean[] = [];
   const play = async ([name, stage]: [string, Stage]): Promise<void> => {
     const error = await stage(trial).catch((cause) => String(cause));
     const time = `${Math.round((Date.now() - began_ms) / 1000)} s, load average ${loadavg()[0]?.toFixed(1)}`;
     console.log(error === undefined ? `PASSED at ${time}: ${name}` : `FAILED at ${time}: ${name}\n${error}`);
-    if (error === undefined) passed += 1;
-    else failed += 1;
+    results.push(error === undefined);
   };
-  for (const entry of Object.entries(STAGES)) {
+  for (const entry of Object.entries(stages)) {
     await play(entry);
-    // Without the shop, the other stages have nothing to work on.
-    if (passed === 0) break;
+    // Without the example, the other stages have nothing to work on.
+    if (!results[0]) return results;
   }
-  if (passed > 0) await Promise.all(Object.entries(LAST_STAGES).map(play));
-  if (failed === 0 && !args.includes('--keep')) rmSync(folder, { recursive: true });
-  console.log(`\n${passed} passed, ${failed} failed`);
+  await Promise.all(Object.entries(lastStages).map(play));
+  if (results.every(Boolean) && !keepsFolder) rmSync(folder, { recursive: true });
+  return results;
+}
+
+async function main(args: readonly string[]): Promise<number> {
+  const names = args.filter((arg) => arg !== '--keep');
+  if (names.some((name) => !Object.hasOwn(EXAMPLES, name))) {
+    console.log(USAGE);
+    return args.includes('--help') ? 0 : 2;
+  }
+  await installTools('example');
+  const results: boolean[] = [];
+  for (const [name, example] of Object.entries(EXAMPLES)) {
+    if (names.length > 0 && !names.includes(name)) continue;
+    console.log(`== examples/${name}`);
+    results.push(...(await playExample(example, args.includes('--keep'))));
+  }
+  const failed = results.filter((hasPassed) => !hasPassed).length;
+  console.log(`\n${results.length - failed} passed, ${failed} failed`);
   return failed === 0 ? 0 : 1;
 }
 

@@ -9,12 +9,16 @@ from botocore.parsers import RpcV2CBORParser
 from botocore.serialize import RpcV2CBORSerializer
 from botocore.session import Session
 from moto import settings
+from moto.apigatewayv2.models import ApiGatewayV2Backend
 from moto.applicationautoscaling.responses import ApplicationAutoScalingResponse
 from moto.core.responses import ActionResult
 from moto.rds.responses import RDSResponse
 from moto.secretsmanager.models import SecretsManagerBackend
 from moto.server import DomainDispatcherApplication, ThreadedMotoServer
 from werkzeug import Request, Response
+
+sys.path.append(str(Path(__file__).parent.parent / 'e2e/aws'))
+import inventory
 
 # Never leave this out. In a container, moto would ask Docker's socket for its own address.
 settings.moto_server_host = lambda: 'http://127.0.0.1'
@@ -89,6 +93,25 @@ def switchover_global_cluster(self):
     return ActionResult({'GlobalCluster': whole})
 
 
+def complete_domain(create):
+    """moto gives a custom domain no status, target or hosted zone, and empty settings of mutual TLS."""
+    zone_ids = {'us-east-2': 'ZOJJZC49E0EPZ', 'us-west-2': 'Z2OJLYMUO9EFXC'}
+
+    def call(self, *args, **named):
+        domain = create(self, *args, **named)
+        domain.domain_name_configurations[0] |= {
+            'domainNameStatus': 'AVAILABLE',
+            'apiGatewayDomainName': f'd-0123456789.execute-api.{self.region_name}.amazonaws.com',
+            'hostedZoneId': zone_ids[self.region_name],
+        }
+        domain.mutual_tls_authentication = domain.mutual_tls_authentication or None
+        return domain
+    return call
+
+
+for patch in inventory.PATCHES:
+    patch()
+ApiGatewayV2Backend.create_domain_name = complete_domain(ApiGatewayV2Backend.create_domain_name)
 ApplicationAutoScalingResponse.list_tags_for_resource = list_tags_for_resource
 RDSResponse.remove_from_global_cluster = remove_from_global_cluster
 DomainDispatcherApplication.__call__ = record_calls(translate_cbor(DomainDispatcherApplication.__call__))

@@ -28,7 +28,7 @@ interface Behind {
   readonly faults: Faults;
   readonly lambda: LambdaService;
   readonly slack: Slack;
-  readonly databases: Databases;
+  readonly databases: Databases | undefined;
 }
 
 /** Starts the one address that the functions call. It logs each call, applies the faults, and passes the call on. */
@@ -54,7 +54,7 @@ export async function startFront({ faults, lambda, slack, databases }: Behind): 
     if (faults.lost !== undefined && call.region === faults.lost)
       return appendLog('calls', { ...call, status: 'silent' });
     const [, status, from, to] = /^\/aurora\/(.+)\/(.+)\/(.+)$/.exec(url) ?? [];
-    if (status !== undefined) {
+    if (status !== undefined && databases !== undefined) {
       if (status === 'copying') await databases.rejoin(to as Region, from as Region);
       else await databases[status === 'failing-over' ? 'failOver' : 'switchOver'](from as Region, to as Region);
       return response.end();

@@ -30,7 +30,13 @@ export function startUsers(name: string, firstId = 1): readonly Order[] {
 
 /** Returns the region that has confirmed the order. */
 export function placeOrder(host: string, id: number): Promise<string | undefined> {
-  const options = { host, servername: SHOP_NAME, method: 'POST', path: `/orders?id=${id}` };
+  const options = {
+    host,
+    servername: SHOP_NAME,
+    headers: { host: SHOP_NAME },
+    method: 'POST',
+    path: `/orders?id=${id}`,
+  };
   return new Promise((resolve) => {
     send({ ...options, signal: AbortSignal.timeout(5000) }, (answer) =>
       resolve(answer.resume().statusCode === 200 ? String(answer.headers['x-region']) : undefined),

@@ -1,26 +1,14 @@
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { parseConfig } from '../../core/config/parse.ts';
 import { ROOT } from '../contract/sources.ts';
-import { type Account, DOMAIN, HOME, STANDBY } from './account.ts';
+import { DOMAIN, HOME, STANDBY } from './account.ts';
 import { checkAudit } from './audit.ts';
+import { type Example, MUSTER, type Stages } from './example.ts';
 import { checkProtection } from './protection.ts';
 
-export interface Trial {
-  /** It holds a copy of the example as `shop`, and its states in `state`. */
-  readonly folder: string;
-  readonly account: Account;
-  readonly zoneId: string;
-  /** Runs a program in the folder. Returns its output, or throws if it exits with another status. */
-  readonly execute: (status: number, ...command: readonly [string, ...string[]]) => Promise<string>;
-}
-
-export type Stage = (trial: Trial) => Promise<void>;
-type Stages = Readonly<Record<string, Stage>>;
-
-const MUSTER = [process.execPath, join(ROOT, 'cli/muster.ts')] as const;
 const countLines = (text: string, start: RegExp): number => text.split('\n').filter((line) => start.test(line)).length;
 
 /** Fills in what `muster discover` has left open. Returns the file. */
@@ -40,9 +28,9 @@ function completeDraft(folder: string): string {
   return file;
 }
 
-/** In this order, on one account. */
-export const STAGES: Stages = {
+const STAGES: Stages = {
   'run up creates both regions, and no file has the password': async ({ folder, account, zoneId, execute }) => {
+    cpSync(join(ROOT, 'examples/shop'), join(folder, 'shop'), { recursive: true });
     const output = await execute(0, 'shop/run', 'up');
     // Each region has a load balancer, a cluster and the secret. They share the global cluster and two records.
     assert.equal((await account.listResources(zoneId)).length, 9);
@@ -98,8 +86,7 @@ export const STAGES: Stages = {
   },
 };
 
-/** They play at the same time, because Terraform mostly waits while it destroys. */
-export const LAST_STAGES: Stages = {
+const LAST_STAGES: Stages = {
   'a promote and a failback pass their rehearsal': async ({ folder, execute }) => {
     const file = completeDraft(folder);
     await execute(0, ...MUSTER, 'rehearse', '--config', file);
@@ -112,3 +99,5 @@ export const LAST_STAGES: Stages = {
     await execute(0, 'shop/run', 'down');
   },
 };
+
+export const SHOP: Example = { stages: STAGES, lastStages: LAST_STAGES };

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { checkDowntime, DOWNTIME_LABEL, measureDowntime } from './claims.ts';
+import { waitForOrder } from './moves.ts';
+import { readText } from './parts/blocks.ts';
+import { readWriteTimes_ms } from './parts/gateway.ts';
+import { operate, printExcerpt, readAnswer } from './people.ts';
+import { HOME, REGIONS, type Region, STANDBY } from './shop.ts';
+import { narrate, waitFor } from './support.ts';
+import type { BaseWorld } from './world.ts';
+
+/** The application behind API Gateway leaves a lost home, returns, and passes a drill. */
+export async function moveBehindGateways(world: BaseWorld): Promise<void> {
+  await checkStatus(world, HOME);
+  await promoteOutOfLostHome(world);
+  await checkStatus(world, STANDBY);
+  world.faults.lost = undefined;
+  narrate(`${HOME} is back`);
+  const { root } = await operate(world, { command: 'failback shop', isForced: false });
+  await waitForOrder(world, HOME);
+  await waitFor('the result in Slack', () => /DONE/.test(readText(root)));
+  printExcerpt(root);
+  await checkStatus(world, HOME);
+  for (const region of REGIONS) await checkTable(world, region);
+  await drillStandby(world);
+}
+
+async function checkStatus(world: BaseWorld, region: Region): Promise<void> {
+  const expected = new RegExp(`(shop serves users from|Users are sent to) ${region}`);
+  let text = '';
+  // On a busy machine, a lookup can miss the time limit of a status.
+  for (let tries = 1; tries <= 5 && !expected.test(text); tries += 1) {
+    text = await readAnswer(world, 'status shop', /shop/);
+    assert.doesNotMatch(text, /neither region/);
+  }
+  assert.match(text, expected);
+}
+
+async function promoteOutOfLostHome(world: BaseWorld): Promise<void> {
+  const { faults, ledger, orders } = world;
+  const first = await waitForOrder(world, HOME);
+  faults.lost = HOME;
+  narrate(`${HOME} is lost`);
+  await waitFor('the alert', () => ledger.list('shop', 'watch-told').length > 0, 600);
+  const { root, confirmations } = await operate(world, { command: 'promote shop', isForced: true });
+  await waitForOrder(world, STANDBY);
+  await waitFor('the result in Slack', () => /DONE/.test(readText(root)) && DOWNTIME_LABEL.test(readText(root)));
+  printExcerpt(root);
+  const downtime = measureDowntime(orders.filter(({ id }) => id >= first.id));
+  narrate(`Users could not write for ${downtime.shortest_s} to ${downtime.longest_s} s`);
+  assert.deepEqual(checkDowntime(readText(root), downtime), []);
+  // The standby lacks all of home's orders, and DynamoDB gives no bound of that.
+  for (const text of [...confirmations, readText(root)])
+    assert.doesNotMatch(text, /(Writes lost|Data loss): (none|at most)/i);
+}
+
+/** Nothing replicates, so each order must be in the table of the region that confirmed it. */
+async function checkTable({ orders }: BaseWorld, region: Region): Promise<void> {
+  const confirmed = orders.filter((order) => order.region === region);
+  const items = await readWriteTimes_ms(region);
+  assert.deepEqual(
+    confirmed.filter(({ id }) => !items.has(String(id))),
+    [],
+  );
+  narrate(`The table in ${region} has all ${confirmed.length} orders that this region confirmed`);
+}
+
+async function drillStandby(world: BaseWorld): Promise<void> {
+  const began_ms = Date.now();
+  const { root } = await operate(world, { command: 'drill shop', isForced: false });
+  await waitFor('the result in Slack', () => /PASSED|FAILED/.test(readText(root)));
+  printExcerpt(root);
+  assert.match(readText(root), /PASSED/);
+  const written = [...(await readWriteTimes_ms(STANDBY))].filter(([, at_ms]) => at_ms > began_ms).map(([id]) => id);
+  assert.deepEqual(written, ['muster-check'], 'The standby should get the test write of a drill, and no order.');
+}
