@@ -32,7 +32,7 @@ export function formatUnconfirmedLoss(stores: readonly StoreLoss[] = []): string
   if (slowest === undefined) return undefined;
   const { lag, name } = slowest;
   return lag === undefined
-    ? `none expected: ${name} showed no recent write`
+    ? `none expected: CloudWatch shows no recent write to ${name}`
     : `none expected: ${name} was ${formatDuration(lag.lag_ms / 1000)} behind at ${lag.at.slice(11, 16)} UTC`;
 }
 
