@@ -1,6 +1,7 @@
 import { listFurtherEntrances, splitAppByEntrance } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig, Config, ServiceConfig } from '../../core/base/config/schema.ts';
 import { hasZone } from '../../core/base/config/traffic-zone.ts';
+import { normalizeHostName } from '../../core/base/host-names.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { SeedChanges } from './seed-changes.ts';
@@ -46,7 +47,8 @@ function divideApplication(app: ApplicationConfig): readonly ApplicationConfig[]
   const findListenerOwner = (arn: string): ApplicationConfig | undefined =>
     withOwnBalancers.find((one) => listBalancerNames(one).includes(arn.split('/')[2]?.toLowerCase() ?? '')) ?? main;
   return entrances.map((one) => ({
-    ...(one === main ? one : withoutDrill(one)),
+    ...one,
+    ...(app.drill && { drill: divideDrill(app.drill, one, entrances) }),
     services: app.services.filter((service) => (owners.get(service) ?? main) === one),
     ...(app.fence && {
       fence: { ...app.fence, listeners: app.fence.listeners.filter((arn) => findListenerOwner(arn) === one) },
@@ -54,8 +56,27 @@ function divideApplication(app: ApplicationConfig): readonly ApplicationConfig[]
   }));
 }
 
-/** A drill's record and host belong to the main entrance. */
-const withoutDrill = ({ drill: _, ...app }: ApplicationConfig): ApplicationConfig => app;
+type Drill = NonNullable<ApplicationConfig['drill']>;
+
+/** Gives an entrance the smoke tests of its hosts. Other tests, and the drill's names, belong to the main entrance. */
+function divideDrill(drill: Drill, entrance: ApplicationConfig, all: readonly ApplicationConfig[]): Drill {
+  const [main] = all;
+  const smokeTests = drill.smokeTests.filter((test) => {
+    const owner = test.kind === 'http' ? findHostOwner(all, new URL(test.url).hostname) : undefined;
+    return (owner ?? main) === entrance;
+  });
+  return entrance === main ? { ...drill, smokeTests } : { smokeTests, tables: [], buckets: [] };
+}
+
+/** Returns the entrance that has the host itself, or else its nearest wildcard. */
+function findHostOwner(entrances: readonly ApplicationConfig[], host: string): ApplicationConfig | undefined {
+  const listHosts = ({ traffic, verify }: ApplicationConfig): readonly string[] =>
+    [traffic.record, ...traffic.names, new URL(verify.healthUrl).hostname].map(normalizeHostName);
+  const wildcards = host.split('.').map((_, index, labels) => ['*', ...labels.slice(index + 1)].join('.'));
+  return [normalizeHostName(host), ...wildcards].flatMap((name) =>
+    entrances.filter((one) => listHosts(one).includes(name)),
+  )[0];
+}
 
 /** Returns the names that home's load balancer may have. AWS adds a number to the name to make its host name. */
 function listBalancerNames({ traffic }: ApplicationConfig): readonly string[] {

@@ -88,3 +88,27 @@ test.each([
   const entrances = listSeededEntrances(config, {}).filter(({ applicationName }) => applicationName === 'shop');
   expect(entrances.map((one) => one.config.services.map(({ name }) => name).join(' '))).toEqual(expected);
 });
+
+test.each([
+  ['api.example.org', [404, 200]],
+  ['eu.api.example.org', [404, 200]],
+  ['cdn.example.net', [200, 404]],
+])('with a smoke test on %s, the main and the further load balancer answer it with %j', async (host, statuses) => {
+  const smokeTests = [{ kind: 'http' as const, name: 'page', url: `https://${host}/`, status: 200, within_ms: 5_000 }];
+  const { get, shop } = await startShop(
+    bareWorld({}, (config) =>
+      changeShop(config, (app) => ({
+        ...app,
+        traffic: {
+          ...requireZone(app.traffic),
+          entrances: buildEntrances(app, 1).map((one) => ({ ...one, names: ['*.api.example.org'] })),
+        },
+        drill: { smokeTests, tables: [], buckets: [] },
+      })),
+    ),
+  );
+  for (const [index, { application }] of shop.entrances.entries())
+    expect((await get(`https://${application.regions[0]?.address}/`, { headers: { host } })).status).toBe(
+      statuses[index],
+    );
+});
