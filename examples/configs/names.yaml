@@ -59,7 +59,7 @@ applications:
       flag: { bucket: store-flag-frankfurt, key: store/standby-is-active }
       healthCheckId: 11111111-2222-3333-4444-555555555555
       recordsInStack: false # muster adopt-record makes the failover pairs
-      record: www.store.example.com # the main entrance
+      record: www.store.example.com # the main entrance: choose the name that takes writes
       hostedZoneId: Z0EXAMPLECOM
       home: { target: www-123456.eu-west-1.elb.amazonaws.com }
       standby: { target: www-654321.eu-central-1.elb.amazonaws.com }
@@ -77,8 +77,10 @@ applications:
           healthUrl: https://admin.example.org/health
     verify:
       healthUrl: https://www.store.example.com/health
-      writeUrl: https://www.store.example.com/health/write
+      writeUrl: https://www.store.example.com/health/write # always on the main entrance
     drill:
       record: drill.store.example.com # an unused name in the main entrance's zone
       scaleOut_percent: 25
-      smokeTests: [{ kind: http, name: front-page, url: "https://www.store.example.com/" }]
+      smokeTests: # each goes to the load balancer of its host
+        - { kind: http, name: front-page, url: "https://www.store.example.com/" }
+        - { kind: http, name: api, url: "https://api.store.example.com/v1/ping" }

@@ -53,6 +53,8 @@ export function explainMisplacedKey(
   if (first === undefined) return explainUnknownSection(value, path, places);
   if (formatPath(first.parent) === formatPath(path))
     return `did you mean '${first.key}'? That key is here already: keep one, with the value that you want`;
+  if (first.key === 'writeUrl' && path.at(-2) === 'entrances')
+    return `only the main entrance has a test write. Make the name that takes writes the main entrance (traffic.record), and move this key to ${formatPlaces(nearest)}`;
   const spelling = first.key === input ? '' : `, and spell it '${first.key}'`;
   const clash = first.isSet ? `. It replaces the '${first.key}' that is there` : '';
   return `move this key to ${formatPlaces(nearest)}${spelling}${clash}`;
