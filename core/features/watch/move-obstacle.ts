@@ -68,7 +68,7 @@ function describeDatabaseObstacle(
   if (facts.lastWriter?.side !== 'standby' && isOutage(summarizeUsers(placement)))
     return `${app.standby} has the users and the writer already, so a promote does not help.`;
   return proof === 'ledger' && !mayDeleteDatabase(app) && getDatabasesBySide(facts).home.known
-    ? `There is no quick way home: the database in ${app.home} is stale, and Muster may not replace it.`
+    ? `There is no quick way home: the database in ${app.home} is stale, and Muster may not replace it. If you want to replace it yourself, \`/dr failback ${facts.application}\` shows how.`
     : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
+import type { ClusterObserved } from '../../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { DISPUTE_FINDING_ID } from '../../../core/data/dispute-finding.ts';
@@ -17,6 +18,7 @@ import { findRecordObstacles } from '../../../core/features/watch/record-obstacl
 import { formatOutagePagerText, renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
 import { planPromote } from '../../../core/plan/assess-plan.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
+import { evaluateHomeSamples } from '../../../core/plan/home.ts';
 import { toPlacement } from '../../../core/plan/to-placement.ts';
 import { isOutage, summarizeUsers } from '../../../core/plan/users.ts';
 import { NO_FINDINGS, type WatchedTopology } from '../../../core/plan/watch-findings.ts';
@@ -53,6 +55,7 @@ interface State extends Scene {
   readonly doUsersFail?: boolean;
   readonly doesStandbyFail?: boolean;
   readonly isStandbyDatabaseDown?: boolean;
+  readonly homeCluster?: Partial<ClusterObserved>;
   readonly change?: Partial<WatchedTopology>;
   readonly app?: ApplicationConfig;
   /** The databases no longer replicate. */
@@ -69,12 +72,22 @@ function observe(state: State): WatchedTopology {
   const seen = topologyOf(state);
   if (!seen.database?.known || !seen.database.value.standbyCluster.known) throw new Error('no database');
   const [database, cluster] = [seen.database.value, seen.database.value.standbyCluster.value];
-  const homeCluster = { ...cluster, memberOf: 'shop-global', arn: database.members[0]?.clusterArn ?? '' };
+  const homeCluster = {
+    ...cluster,
+    memberOf: 'shop-global',
+    arn: database.members[0]?.clusterArn ?? '',
+    ...state.homeCluster,
+  };
+  const homeSamples = seen.home.samples.map((sample) => ({
+    ...sample,
+    probes: sample.probes.map((probe) => (probe.part === 'database' ? { ...probe, cluster: homeCluster } : probe)),
+  }));
   const status = state.isStandbyDatabaseDown ? 'stopped' : 'available';
   return {
     ...seen,
     at,
     findings: NO_FINDINGS,
+    ...(state.homeCluster && { home: evaluateHomeSamples(homeSamples) }),
     database: known({ ...database, standbyCluster: known({ ...cluster, memberOf: 'shop-global', status }) }),
     homeDatabase: known({ ...database, standbyCluster: known(homeCluster) }),
     frontDoors: { users: toAnswer(state.doUsersFail), standby: { frontDoor: toAnswer(state.doesStandbyFail) } },
@@ -138,6 +151,7 @@ function show(state: State) {
   return {
     status: JSON.stringify([renderNextButtons(status), toDo]),
     statusList: formatStatusList([status]),
+    sentence: status.says,
     homeTab: JSON.stringify(listHomeRows([{ ...overview, ...stale }], config, at)[0]?.button),
     alert: JSON.stringify(renderWatchMessage(config, 'shop', app, change)),
     page: formatOutagePagerText('shop', change, app),
@@ -151,15 +165,16 @@ const listOffers = (text: string): string =>
     .filter((move) => new RegExp(`(open-|/dr |can still )${move}`).test(text))
     .join() || 'no move';
 
-/** The status's list has one short line, which may leave the move out, but never offers another. */
-function expectOffers({ statusList = '', ...views }: Record<string, string>, move: string): void {
+/** The status's list and sentence are short. They may leave the move out, but never offer another. */
+function expectOffers({ statusList = '', sentence = '', ...views }: Record<string, string>, move: string): void {
   for (const [view, text] of Object.entries(views)) expect.soft(listOffers(text), `${view}: ${text}`).toBe(move);
-  expect.soft([move, 'no move'], statusList).toContain(listOffers(statusList));
+  for (const text of [statusList, sentence]) expect.soft([move, 'no move'], text).toContain(listOffers(text));
 }
 
 const LOST: State = { verdict: 'lost', doUsersFail: true };
 const FAILING: State = { parts: { frontDoor: 'impaired' }, doUsersFail: true };
 const AWAY: State = { verdict: 'healthy', writer: 'standby', traffic: 'standby', isPromoted: true };
+const HOME_DATABASE_FAILS = { homeCluster: { status: 'inaccessible-encryption-credentials' } };
 const FAILING_AWAY: State = { ...AWAY, doUsersFail: true, doesStandbyFail: true };
 
 test.each<[string, string, State, refusal?: string]>([
@@ -175,6 +190,8 @@ test.each<[string, string, State, refusal?: string]>([
   ['home’s address is dead', 'no move', { ...AWAY, finding: 'dead-address' }, 'no-record-to-home'],
   ['that address is the only way out', 'failback', { ...FAILING_AWAY, finding: 'dead-address' }],
   ['a tool has set the record back', 'promote', { ...AWAY, traffic: 'home', doUsersFail: true }],
+  ['home’s database fails', 'no move', { ...AWAY, ...HOME_DATABASE_FAILS }, 'database-not-ready'],
+  ['it and the standby fail', 'no move', { ...FAILING_AWAY, ...HOME_DATABASE_FAILS }, 'database-not-ready'],
   ['the standby fails', 'failback', FAILING_AWAY],
   ['Route 53 leaves the failing standby', 'failback', { ...FAILING_AWAY, traffic: 'home' }],
   ['the new writer is down', 'no move', { ...FAILING_AWAY, isStandbyDatabaseDown: true }, 'switchover-needs-writer'],
@@ -221,6 +238,9 @@ test.each<[string, string, State]>([
 });
 
 test('a view that offers no move names the obstacle', () => {
+  const { alert, groupList, sentence, statusList } = show({ ...AWAY, ...HOME_DATABASE_FAILS });
+  for (const text of [alert, groupList, sentence, statusList])
+    expect.soft(text).toContain(HOME_DATABASE_FAILS.homeCluster.status);
   expect(show({ ...AWAY, finding: 'dead-address' }).groupList).toContain('Before you move home, repair it.');
   expect(show({ ...FAILING, finding: 'not-movable' }).alert).toContain('DNS records that Muster cannot move');
 });
