@@ -12,7 +12,7 @@ import { paginateListBuckets, S3Client } from '@aws-sdk/client-s3';
 import { stripFlagRoute } from '../../core/aws/flag-path.ts';
 import { formatRoutingPolicy } from '../../core/aws/record-sets.ts';
 import { getRegionPartition } from '../../core/base/config/regions.ts';
-import { isGatewayHost } from '../../core/base/entrance.ts';
+import { isGatewayHost } from '../../core/base/endpoint-gateway.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
 import { readGlobalDatastores } from './caches.ts';

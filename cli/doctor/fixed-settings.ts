@@ -2,7 +2,7 @@ import type { FunctionConfiguration } from '@aws-sdk/client-lambda';
 import { GetBucketTaggingCommand, S3Client } from '@aws-sdk/client-s3';
 import { filterConfigByAccount } from '../../core/base/access.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
+import { GATEWAY_URL_VARIABLE } from '../../core/base/endpoint-gateway.ts';
 import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
 import { listFlagBuckets } from '../../core/traffic/stop/rules.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';

@@ -1,4 +1,4 @@
-import { UNSIGNED_RESPONSE_BODY } from '../../core/base/entrance.ts';
+import { UNSIGNED_RESPONSE_BODY } from '../../core/base/endpoint-gateway.ts';
 import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { fetchAndClose } from '../../lambdas/base/connections.ts';
 import type { DeploymentTarget } from './deployment-target.ts';

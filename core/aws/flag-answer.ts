@@ -1,4 +1,4 @@
-import { isGatewayHost } from '../base/entrance.ts';
+import { isGatewayHost } from '../base/endpoint-gateway.ts';
 import { FLAG_BODIES } from './flag-path.ts';
 
 interface FlagAnswer {

@@ -4,7 +4,7 @@ import { Metric } from 'aws-cdk-lib/aws-cloudwatch';
 import { type Alias, CfnPermission, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
-import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
+import { GATEWAY_URL_VARIABLE } from '../../core/base/endpoint-gateway.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 
 export interface GatewayLimit {

@@ -1,6 +1,6 @@
 import { Alias, CfnPermission, CfnUrl, type IVersion, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
-import { usesApiGateway } from '../../core/base/entrance.ts';
+import { usesApiGateway } from '../../core/base/endpoint-gateway.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import type { Alarms } from './alarms.ts';
 import { CALLER_LIMIT, Gateway } from './gateway.ts';

@@ -1,5 +1,5 @@
 import { GetFunctionConfigurationCommand, type LambdaClient } from '@aws-sdk/client-lambda';
-import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
+import { GATEWAY_URL_VARIABLE } from '../../core/base/endpoint-gateway.ts';
 
 /** Returns the URL of the HTTP API in front of a deployed function, or undefined if it has none. */
 export async function readGatewayUrl(lambda: LambdaClient, functionName: string): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { FLAG_BODIES, parseFlagPath, stripFlagRoute } from '../../core/aws/flag-path.ts';
-import { GATEWAY_URL_VARIABLE } from '../../core/base/entrance.ts';
+import { GATEWAY_URL_VARIABLE } from '../../core/base/endpoint-gateway.ts';
 import { createAgentsWithTimeout } from '../base/connections.ts';
 import { logError } from '../base/log.ts';
 

@@ -1,6 +1,6 @@
 import { FLAG_BODIES, stripFlagRoute } from '../../core/aws/flag-path.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { isGatewayHost } from '../../core/base/entrance.ts';
+import { isGatewayHost } from '../../core/base/endpoint-gateway.ts';
 import type { Environment } from '../../simulator/environment.ts';
 import type { Host } from '../../simulator/network/hosts.ts';
 import type { WireResponse } from '../../simulator/wire.ts';

@@ -1,6 +1,6 @@
 import { listFurtherEntrances } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
-import { usesApiGateway } from '../../base/entrance.ts';
+import { usesApiGateway } from '../../base/endpoint-gateway.ts';
 import { mayMove } from '../../base/mode.ts';
 import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';

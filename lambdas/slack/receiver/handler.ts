@@ -1,4 +1,4 @@
-import { UNSIGNED_RESPONSE_BODY } from '../../../core/base/entrance.ts';
+import { UNSIGNED_RESPONSE_BODY } from '../../../core/base/endpoint-gateway.ts';
 import { isJsonBody } from '../../../core/slack/events.ts';
 import { logError } from '../../base/log.ts';
 import { createSecretCache } from '../../base/secret-cache.ts';
