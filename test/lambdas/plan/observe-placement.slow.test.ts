@@ -6,7 +6,7 @@ import {
   RDSClient,
   RemoveFromGlobalClusterCommand,
 } from '@aws-sdk/client-rds';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Placement } from '../../../core/plan/placement.ts';
 import { toPlacement } from '../../../core/plan/to-placement.ts';
 import { PLAN_LIMITS } from '../../../lambdas/plan/limits.ts';
@@ -39,10 +39,13 @@ const STANDBY_ARN = `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-b`;
 type Bare = ReturnType<typeof bareWorld>;
 type Change = (bare: Bare, rds: RDSClient) => unknown;
 
+/** Clients for best-effort calls are not cached, so each test's calls reach its own port. */
+const LIMITS = { ...PLAN_LIMITS, standbyRetry: { ...PLAN_LIMITS.standbyRetry, isBestEffort: true } };
+
 let bare: Bare;
 let port: Port;
 
-beforeAll(async () => {
+beforeEach(async () => {
   // The simulated account takes one call at a time, because each advances its clock.
   let queue: Promise<unknown> = Promise.resolve();
   port = await openPort({
@@ -54,16 +57,13 @@ beforeAll(async () => {
       return response;
     },
   });
-});
-beforeEach(() => {
-  vi.stubEnv('AWS_ENDPOINT_URL', port.url);
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIDEXAMPLE');
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'secret');
   connect();
   net.resolve = (_, name) => [name === bare.shop.config.traffic.standby.target ? STANDBY_IP : HOME_IP];
   net.ask = () => ({ status: 200, headers: { server: 'nginx' } });
 });
-afterAll(async () => {
+afterEach(async () => {
   vi.restoreAllMocks();
   vi.unstubAllEnvs();
   await port.close();
@@ -129,8 +129,10 @@ test.each<[string, readonly Word[], readonly Change[], fact: string, SeedChanges
     await change(bare, new RDSClient(bare.options(STANDBY)));
     await bare.pass(3_600);
   }
+  // The changes use the simulated network, which does not know this port.
+  vi.stubEnv('AWS_ENDPOINT_URL', port.url);
   const app = bare.shop.config;
   const watched = await observePlacement(app, undefined, PLAN_LIMITS.checkCount);
   expect.soft(JSON.stringify(watched)).toContain(fact);
-  expect(toComparable(toPlacement(await observeTopology('shop', app), app))).toEqual(toComparable(watched));
+  expect(toComparable(toPlacement(await observeTopology('shop', app, LIMITS), app))).toEqual(toComparable(watched));
 });
