@@ -51,8 +51,9 @@ export const FORESIGHT: Readonly<Record<string, Rule>> = {
     let wasMoving = false;
     return {
       onSample: () => {
-        const isMoving = stage.findOpenOperation(app)?.plan.forced === true && kind.isWriterMoving(app, world);
-        if (isMoving && !wasMoving) startedAt_ms = stage.now_ms();
+        const isMoving = kind.isWriterMoving(app, world);
+        // A move that began before the forced operation is an earlier operation's switchover.
+        if (isMoving && !wasMoving && stage.findOpenOperation(app)?.plan.forced) startedAt_ms = stage.now_ms();
         wasMoving = isMoving;
       },
       onChange: (call) => {
