@@ -77,3 +77,15 @@ test.each([
   const context = { appName: 'app', app, fleet: { ...others, app }, read } as Partial<CheckContext>;
   expect(await lambdaConcurrencyCheck.run(context as CheckContext)).toMatchObject([{ verdict }]);
 });
+
+test('a denied read of home’s Lambda limit leaves an application without services unchecked', async () => {
+  const app = { ...shop(), services: [], workers: [] };
+  const read: ReadAws = async ({ region }) => {
+    if (region === app.home) throw new Error('AccessDenied');
+    return { ConcurrentExecutions: 1_000, UnreservedConcurrentExecutions: 1_000 } as never;
+  };
+  const context = { appName: 'app', app, fleet: { app }, read } as Partial<CheckContext>;
+  expect(await lambdaConcurrencyCheck.run(context as CheckContext)).toMatchObject([
+    { verdict: 'pass', notChecked: expect.stringContaining(app.home) },
+  ]);
+});
