@@ -14,7 +14,7 @@ const listChanges = (story: Story) =>
 const listSamples = (story: Story) => listRecordedPlacements(readEvents(story, story.world.streams.placement('shop')));
 
 test('a watch whose every run times out opens one incident for a lost home', { tags: 'core' }, async () => {
-  await tellStory(buildShape(SHOP), async (story) => {
+  const broken = await tellStory(buildShape(SHOP), async (story) => {
     story.world.lambda.conditions.cpuPerRequest_ms = (name) => (name === 'muster-watch' ? 700 : 0);
     story.setHomeServes(false);
     await story.wait(7);
@@ -25,19 +25,21 @@ test('a watch whose every run times out opens one incident for a lost home', { t
     expect(listChanges(story)).toEqual(['not-served']);
     expect(story.pages).toEqual([expect.stringContaining('shop is down')]);
   });
+  expect(broken).toEqual([]);
 });
 
 test('a watch that is short of CPU finds no healthy region silent', async () => {
-  await tellStory(buildShape(SHOP, SHOP, SHOP), async (story) => {
+  const broken = await tellStory(buildShape(SHOP, SHOP, SHOP), async (story) => {
     story.world.lambda.conditions.cpuPerRequest_ms = (name) => (name === 'muster-watch' ? 1_200 : 0);
     await story.wait(4);
     expect(JSON.stringify(listSamples(story))).not.toContain('silent');
     expect([listChanges(story), story.pages]).toEqual([[], []]);
   });
+  expect(broken).toEqual([]);
 });
 
 test('functions without file descriptors report no outage, and name their own shortage', async () => {
-  await tellStory(buildShape(SHOP), async (story) => {
+  const broken = await tellStory(buildShape(SHOP), async (story) => {
     story.world.lambda.conditions.lacksDescriptor = (_name, target) => /^[\d.]+$|^(rds|ecs)/.test(target);
     await story.wait(3);
     expect([listChanges(story), story.pages, listSamples(story).at(-1)?.lostSince]).toEqual([[], [], {}]);
@@ -47,10 +49,11 @@ test('functions without file descriptors report no outage, and name their own sh
       expect(text).not.toMatch(/is lost|is down|no answer|Parts of/);
     }
   });
+  expect(broken).toEqual([]);
 });
 
 test('confirming a lost home stays within a budget of requests for each application', async () => {
-  await tellStory(buildShape(SHOP, SHOP, SHOP, SHOP), async (story) => {
+  const broken = await tellStory(buildShape(SHOP, SHOP, SHOP, SHOP), async (story) => {
     const { network } = story.world;
     const runs = new Map<string | undefined, Record<string, number>>();
     for (const method of ['send', 'resolve', 'call'] as const) {
@@ -72,10 +75,11 @@ test('confirming a lost home stays within a budget of requests for each applicat
     expect(findPeak('resolve')).toBeLessThanOrEqual(66);
     expect(findPeak('call')).toBeLessThanOrEqual(67);
   });
+  expect(broken).toEqual([]);
 });
 
 test('if the name of a lost home’s load balancer fails, people are paged and the status claims no routing', async () => {
-  await tellStory(buildShape(SHOP), async (story) => {
+  const broken = await tellStory(buildShape(SHOP), async (story) => {
     const { home, traffic } = story.app.config;
     story.world.lose(home);
     story.world.network.faults.setHost(traffic.home.target, 'servfail');
@@ -83,4 +87,5 @@ test('if the name of a lost home’s load balancer fails, people are paged and t
     expect(story.pages).toEqual([expect.stringContaining('shop is down')]);
     expect(await story.look('status shop')).toContain('Muster does not know where users are sent.');
   });
+  expect(broken).toEqual([]);
 });

@@ -10,7 +10,7 @@ test('plans without further entrances keep their hashes on a healthy account', a
     ['no-db', 'ecs', 'arc'],
     ['aurora-cluster', 'ecs', 'record', 'cold'],
   );
-  await tellStory(config, async (story) => {
+  const broken = await tellStory(config, async (story) => {
     for (const line of ['promote shop', 'promote blog', 'promote wiki', 'drill app3']) await story.ask(line);
     const hashes = story.world.applications.map((app) => story.listOperations(app)[0]?.planHash);
     expect(hashes).toMatchInlineSnapshot(`
@@ -22,4 +22,5 @@ test('plans without further entrances keep their hashes on a healthy account', a
       ]
     `);
   });
+  expect(broken).toEqual([]);
 });
