@@ -48,12 +48,12 @@ export const FORESIGHT: Readonly<Record<string, Rule>> = {
   'spares-running-failover': ({ stage, world, app, fail }) => {
     const kind = getDatabaseKind(app);
     let startedAt_ms = Number.NEGATIVE_INFINITY;
-    let wasMoving = false;
+    let wasMoving: boolean | undefined;
     return {
       onSample: () => {
-        const isMoving = kind.isWriterMoving(app, world);
+        const isMoving = stage.findOpenOperation(app)?.plan.forced ? kind.isWriterMoving(app, world) : undefined;
         // A move that began before the forced operation is an earlier operation's switchover.
-        if (isMoving && !wasMoving && stage.findOpenOperation(app)?.plan.forced) startedAt_ms = stage.now_ms();
+        if (isMoving && wasMoving === false) startedAt_ms = stage.now_ms();
         wasMoving = isMoving;
       },
       onChange: (call) => {

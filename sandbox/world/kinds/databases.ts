@@ -2,6 +2,7 @@ import type { GlobalCluster, GlobalClustersMessage } from '@aws-sdk/client-rds';
 import type { DatabaseConfig } from '../../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { AwsError } from '../../../simulator/aws/service.ts';
 import type { Rds } from '../../../simulator/aws/services/rds/rds.ts';
 import { getDatabaseId } from '../databases.ts';
 import type { SeedChanges } from '../seed-changes.ts';
@@ -92,7 +93,15 @@ const AURORA_GLOBAL: DatabaseKind<DatabaseSite<'aurora-global'>> = {
     // A detached standby is in no global cluster: it takes writes beside the writer that is still shown there.
     return rds.acceptsWrites(standby, database.standby) ? standby : undefined;
   },
-  isWriterMoving: (site, world) => readGlobalCluster(site, world)?.FailoverState !== undefined,
+  isWriterMoving: (site, world) => {
+    try {
+      return readGlobalCluster(site, world)?.FailoverState !== undefined;
+    } catch (error) {
+      // A rebuild after a detach deletes the global cluster for a while.
+      if (error instanceof AwsError && error.code === 'GlobalClusterNotFoundFault') return false;
+      throw error;
+    }
+  },
   hasFollower: (site, world) => {
     const members = readGlobalCluster(site, world)?.GlobalClusterMembers ?? [];
     const writer = members.find(({ IsWriter }) => IsWriter)?.DBClusterArn;
