@@ -3,10 +3,11 @@ import { STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
-import { CACHES } from '../../sandbox/rehearsal/scenarios/aws.ts';
+import { CACHES, changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { WORKERS } from '../../sandbox/rehearsal/scenarios/workers.ts';
 import { KEY_ID } from '../../sandbox/world/seed-databases.ts';
+import { formatCacheUrl } from '../../sandbox/world/seed-needs.ts';
 
 /** The hourly look at every standby as a scenario, so that the rights that it needs are checked as well. */
 export const READINESS_SCENARIO: Scenario = {
@@ -45,8 +46,17 @@ export const READINESS_OF_CONTROLS_SCENARIO: Scenario = {
   name: 'readiness-of-controls',
   says: 'Muster looks how ready a standby is whose users are moved by routing controls.',
   application: 'shop',
-  config: (config) => withIsolation('shop')(withGroup(byControls(config))),
+  config: (config) =>
+    changeShop(withIsolation('shop')(withGroup(byControls(config))), (shop) => ({ ...shop, caches: CACHES })),
   people: async (world) => {
+    // The blog's tasks name a cache that muster.yaml does not list, so readiness looks for it in the blog's home.
+    const home = 'us-east-2';
+    const environment = [{ name: 'CACHE', value: formatCacheUrl('blog', home) }];
+    world.services.ecs.seedTaskDefinition(home, {
+      family: 'blog-blog',
+      cpu: '256',
+      containerDefinitions: [{ name: 'blog', image: 'blog:1', essential: true, environment }],
+    });
     await world.lambda.invoke(STANDBY, 'muster-readiness', {});
   },
 };
@@ -68,8 +78,8 @@ function withGroup(config: Config): Config {
   // Of an armed application, the standby's health check is asked too.
   const armed = { armed: { veto_s: 60, maxLoss_s: 300 }, traffic: { ...blog.traffic, routing: 'failover' as const } };
   const applications = {
-    shop: { ...shop, services: [web, group], workers: WORKERS, caches: CACHES },
-    blog: { ...blog, ...armed, drill, caches: [{ globalDatastore: 'ldgnf-blog', home: 'blog', standby: 'blog' }] },
+    shop: { ...shop, services: [web, group], workers: WORKERS },
+    blog: { ...blog, ...armed, drill },
   };
   return { ...config, applications: { ...config.applications, ...applications } };
 }
