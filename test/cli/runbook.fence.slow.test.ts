@@ -118,6 +118,7 @@ describe.runIf(hasDig)('CNAME resolution with the real dig', () => {
     [CDN, 'x-region: us-west-2', true],
     [CDN, 'x-region: us-east-1', false],
     [CDN, 'other-x-region: us-west-2', false],
+    [CDN, 'x-region: planted-password', false],
     [standby.target, 'x-region: us-east-1', false],
   ])(
     'promote-dr.sh detects whether users have moved, given a CNAME to %s and the header %s',
@@ -130,6 +131,7 @@ describe.runIf(hasDig)('CNAME resolution with the real dig', () => {
       const app = { ...shop, verify: { ...shop.verify, ...(header && { regionHeader: 'X-Region' }) } };
       const { said, changes } = play('promote-dr.sh', ['idle'], '', answers, app);
       expect([/NOT SEEN.* answers 192\.0\.2\./.test(said), changes.length > 0]).toEqual([!hasMoved, hasMoved]);
+      expect(said).not.toContain('planted-password');
     },
   );
 });

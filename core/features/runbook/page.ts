@@ -44,7 +44,7 @@ ${mayMove(app) ? `Does Muster answer? Then use it: \`/dr promote ${appName}\`, o
 2. **Whose credentials are these?** ${app.account === undefined ? 'You need those of the account that the application lives in.' : `You need those of the account ${app.account.id}.`}`,
     formatShellBlock([`aws sts get-caller-identity --region ${standby}`]),
     ...listAdvice(app.services, ({ needs }) => needs?.access),
-    `3. **Run the script.** It looks at both regions, proposes what loses least, and asks before what cannot be undone.`,
+    `3. **Run the script.** It checks both regions, and proposes the method that loses the least data. You confirm each step that cannot be undone.`,
     `| what you see | run |
 |---|---|
 | ${home} is gone${hasDatabase(app) ? ', or its database is' : ''} | \`bash ${PROMOTE_SCRIPT_NAME}\` |

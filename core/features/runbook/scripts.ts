@@ -39,7 +39,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
   const toPlannedMoveHelp = (help: string): string =>
     databaseRunbook.manualFailbackSection === null ? help : 'stops and points to runbook.md: this move needs people';
   const promoteUsage: UsageRows = [
-    ['', 'looks at both regions, and proposes what loses least'],
+    ['', 'checks both regions, and proposes the method that loses the least data'],
     [
       'switchover',
       toPlannedMoveHelp(`planned: ${hasTables(app) ? 'no loss is expected' : 'nothing is lost'}, home must answer`),
@@ -145,7 +145,7 @@ function renderHeader(app: ApplicationConfig, fileName: string, purpose: string,
   const argumentPattern = usage.map(([argument]) => (argument === '' ? "''" : argument)).join(' | ');
   return `#!/usr/bin/env bash
 # ${purpose}, without Muster: ${formatNeededPrograms(app)} are enough.
-# Run it as often as you like: it looks first, does only what remains, and asks before what cannot be undone.
+# Run it as often as you like: it does only what remains to be done. You confirm each step that cannot be undone.
 # Written by 'npx --no-install muster runbook' from muster.yaml: change that, not this.
 # It starts the counts of muster.yaml, and does not follow the load: raise them by hand if more was running.
 #

@@ -47,7 +47,7 @@ print_heading() { clear_denial; printf '\n== %s\n' "$*"; }
 # Exits with an error. If AWS denied a call, prints the denial instead of the given message, as it is the real cause.
 die() {
   if is_denied; then set -- "$(cat "$DENIAL_FILE"), then run: bash $SCRIPT $ACTION"; fi
-  printf '\nSTOPPED: %s\nYou may run this script again at any time: it looks first, and does what remains.\n' "$*" >&2
+  printf '\nSTOPPED: %s\nYou may run this script again at any time: it does only what remains to be done.\n' "$*" >&2
   exit 1
 }
 

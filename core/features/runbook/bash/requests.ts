@@ -18,6 +18,7 @@ send_request() {
   CURL_EXIT=$?
   HTTP_STATUS=$(echo "$output" | grep '^curl:' || echo "$output" | tail -n 1)
   ANSWERED_BY=$(echo "$output" | grep -i "^$REGION_HEADER:" | tail -n 1 | cut -d: -f2 | tr -d '[:space:]')
+  case $ANSWERED_BY in "$FROM" | "$TO") ;; *) ANSWERED_BY='' ;; esac
   TURNED_AWAY=no
   if [[ $HTTP_STATUS == 40[13] || ($CURL_EXIT == 28 && $output =~ connected=0[.,]0+[[:space:]]) ]]; then TURNED_AWAY=yes; fi
 }

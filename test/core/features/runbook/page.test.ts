@@ -44,6 +44,12 @@ test('the planned runbook omits the scale-out step when every service is a worke
 
 test('the runbook expects a successful write only if it has a command that writes', () => {
   const { writeUrl: _, ...verify } = shop().verify;
-  expect(renderRunbookPage('shop', shop())).toContain('a write that is taken');
-  expect(renderRunbookPage('shop', { ...shop(), verify })).not.toContain('a write that is taken');
+  expect(renderRunbookPage('shop', shop())).toContain('2xx for the write');
+  expect(renderRunbookPage('shop', { ...shop(), verify })).not.toContain('2xx for the write');
+});
+
+test('no request of the runbook prints the body of the application’s answer', () => {
+  const requests = renderRunbookPage('shop', shop()).match(/curl -.*/g);
+  expect(requests).toContainEqual(expect.stringContaining('-X POST'));
+  expect(requests?.filter((line) => !line.includes("-o /dev/null -w '%{http_code}"))).toEqual([]);
 });
