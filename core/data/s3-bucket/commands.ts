@@ -6,10 +6,10 @@ const shellQuoteJson = (value: unknown): string => `'${JSON.stringify(value).rep
 
 /** Returns the command that applies the replication rules that people have written to a file. */
 export const formatPutReplicationCommand = (source: string, region: string): string =>
-  `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://replication.json # replaces all rules of the bucket: keep those of get-bucket-replication`;
+  `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://replication.json # replaces all rules of the bucket: keep those of get-bucket-replication --query ReplicationConfiguration`;
 
 export const formatMetricsFix = (source: string, region: string): string =>
-  `set Metrics: { Status: Enabled } in the replication rule: ${formatPutReplicationCommand(source, region)}`;
+  `set Destination.Metrics: { Status: Enabled } in the replication rule: ${formatPutReplicationCommand(source, region)}`;
 
 /** Returns the command that adds a replication rule for new objects. It keeps the existing rules, at a lower priority. */
 export function formatReplicationRuleCommand(

@@ -64,7 +64,14 @@ const pasteRules = (world: World, fix: string, rules: object): void =>
   paste(world, fix, { 'file://replication.json': rules });
 const parseSetting = (fix: string): object => parse(extract(fix, /^set (\w+: \{.*?\})/));
 const addRule: Follow = (world, fix) =>
-  pasteRules(world, fix, buildRules({}, extract(fix, /rule to (\S+) with Metrics and DeleteMarkerReplication/)));
+  pasteRules(
+    world,
+    fix,
+    buildRules(
+      {},
+      extract(fix, /rule to (\S+) with Filter, Priority, DeleteMarkerReplication and Destination\.Metrics/),
+    ),
+  );
 
 /** Follows a fix, and then its link to the manual's batch job. */
 const withBatchJob =
