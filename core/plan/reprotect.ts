@@ -80,7 +80,9 @@ function buildReprotectFacts(
   const isCreatedByPeople = recreate === 'by-hand' || (side === 'standby' && recreate !== 'api');
   const sentences = [
     'No users are moved.',
-    ...(rebuild.stale === null ? [] : ['Muster keeps a snapshot, and asks again before it deletes.']),
+    ...(rebuild.stale === null
+      ? []
+      : ['Muster keeps a snapshot, and asks for approval again before it deletes the database.']),
     ...(isCreatedByPeople ? ['It asks you to create the new database.'] : []),
     'The copy can take hours.',
   ];
