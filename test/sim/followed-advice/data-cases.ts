@@ -62,7 +62,7 @@ const toDestination = (settings: object): object => ({
 });
 const pasteRules = (world: World, fix: string, rules: object): void =>
   paste(world, fix, { 'file://replication.json': rules });
-const parseSetting = (fix: string): object => parse(extract(fix, /^set (\w+: \{.*?\})/));
+const parseSetting = (fix: string, pattern = /^set (\w+: \{.*?\})/): object => parse(extract(fix, pattern));
 const addRule: Follow = (world, fix) =>
   pasteRules(
     world,
@@ -210,7 +210,12 @@ export const DATA_CASES: Readonly<Record<string, AdviceCase>> = {
     follow: [
       [
         'metrics',
-        (world, fix) => pasteRules(world, fix, buildRules(toDestination({ Metrics: undefined, ...parseSetting(fix) }))),
+        (world, fix) =>
+          pasteRules(
+            world,
+            fix,
+            buildRules(toDestination({ Metrics: undefined, ...parseSetting(fix, /^set Destination\.(\w+: \{.*?\})/) })),
+          ),
       ],
     ],
   },

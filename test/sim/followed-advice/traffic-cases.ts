@@ -229,7 +229,9 @@ export const TRAFFIC_CASES: Readonly<Record<string, AdviceCase>> = {
           for (const side of SIDES)
             changeSet(world, side, { HealthCheckId: createProbe(world, getTarget(world, side)) });
           deploy(
-            withTraffic({ [extract(fix, /the standby’s in traffic\.(\w+)/)]: readSet(world, 'standby').HealthCheckId }),
+            withTraffic({
+              [extract(fix, /the standby’s check in traffic\.(\w+)/)]: readSet(world, 'standby').HealthCheckId,
+            }),
           );
         },
       ],
