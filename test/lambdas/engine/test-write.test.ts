@@ -1,4 +1,4 @@
-import { beforeEach, expect, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { evaluateAvailability } from '../../../core/features/watch/availability.ts';
@@ -91,6 +91,21 @@ test('one failed test write during intermittent errors does not count as a total
   const placement = await addTestWrite(countedPlacement(7, 10, { home: 'api-silent' }), shop(), AT_REST);
   expect(summarizeUsers(placement).canWrite).toBe('some');
   expect(send).toHaveBeenCalledTimes(2);
+});
+
+test.each([
+  [1, 'some'],
+  [19, 'some'],
+  [20, 'none'],
+])('if %i test writes hang during intermittent errors, %s of the users can write', async (count, canWrite) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const hang = (): Promise<never> =>
+    new Promise((_, reject) => setTimeout(reject, 3_000, createTimeoutError('no answer from 127.0.0.1 within 3 s')));
+  for (let index = 0; index < count; index += 1) send.mockImplementationOnce(hang);
+  const placement = addTestWrite(countedPlacement(7, 10, { home: 'api-silent' }), shop(), AT_REST);
+  await vi.advanceTimersByTimeAsync(6_000);
+  expect(summarizeUsers(await placement).canWrite).toBe(canWrite);
 });
 
 test.each<[string, Scene, string | undefined]>([
