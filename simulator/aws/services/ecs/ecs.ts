@@ -77,6 +77,7 @@ interface Ecs extends Scalable {
    * try.
    */
   setStartFailure(region: string, cluster: string, service: string, reason: string | undefined): void;
+  enableCircuitBreaker(region: string, cluster: string, service: string, options: { readonly rollback: boolean }): void;
 }
 
 /** From the container's start to its end (Developer Guide, "Task lifecycle"). */
@@ -148,6 +149,9 @@ export function createEcs(options: EcsOptions): Ecs {
     setContainerInstances: (region, cluster, count) => setInstances(state, state.cluster(region, cluster), count),
     setCapacityProviders: (region, cluster, name, names) => {
       known(region, cluster, name).capacityProviders = names;
+    },
+    enableCircuitBreaker: (region, cluster, name, circuitBreaker) => {
+      known(region, cluster, name).circuitBreaker = circuitBreaker;
     },
     setStartFailure: (region, cluster, name, reason) => {
       known(region, cluster, name).startFailure = reason;

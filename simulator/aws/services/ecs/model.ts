@@ -62,6 +62,8 @@ export interface EcsServiceState {
   desiredCount: number;
   /** The reason why its tasks fail to start, or undefined if they start. */
   startFailure: string | undefined;
+  /** Without a circuit breaker, a deployment whose tasks fail stays in progress. */
+  circuitBreaker?: { readonly rollback: boolean };
   healthCheckGracePeriod_s: number;
   /** The service's deployments, with the primary deployment first. */
   deployments: DeploymentState[];

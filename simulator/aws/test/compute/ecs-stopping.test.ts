@@ -136,6 +136,24 @@ describe('a task behind a load balancer', () => {
 });
 
 describe('a deployment whose tasks cannot start', () => {
+  it.each([
+    [false, ['PRIMARY FAILED,ACTIVE COMPLETED']],
+    [true, ['PRIMARY IN_PROGRESS,ACTIVE FAILED', 'PRIMARY COMPLETED']],
+  ])('the circuit breaker fails it and starts no more tasks (rollback: %s)', async (rollback, later) => {
+    const { world, ecs, service } = draining({ drains: false });
+    world.ecs.enableCircuitBreaker(STANDBY, 'shop', 'web', { rollback });
+    world.ecs.setStartFailure(STANDBY, 'shop', 'web', 'CannotPullContainerError');
+    await ecs.updateService({ cluster: 'shop', service: 'web', forceNewDeployment: true });
+    const seen = new Set<string | undefined>();
+    for (let look = 0; look < 60; look += 1) {
+      seen.add((await service()).deployments?.map((one) => `${one.status} ${one.rolloutState}`).join());
+      await world.pass(10 * SECOND);
+    }
+    expect([...seen]).toEqual(['PRIMARY IN_PROGRESS,ACTIVE COMPLETED', ...later]);
+    expect(await service()).toMatchObject({ runningCount: 2 });
+    expect((await ecs.listTasks({ cluster: 'shop', desiredStatus: 'STOPPED' })).taskArns?.length).toBeLessThan(5);
+  });
+
   it('a deployment stays in progress while its tasks fail to start, and completes once they start', async () => {
     const { world, ecs, service } = draining({ drains: false });
     const reason = 'CannotPullContainerError: pull image manifest has been retried 5 time(s)';
