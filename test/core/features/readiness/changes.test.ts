@@ -7,14 +7,19 @@ import { applyCheckResults, type CheckRunResults, isSameReadiness } from '../../
 const at = (hours: number): string => new Date(Date.UTC(2026, 10, 20) + hours * 3600_000).toISOString();
 const fault: CheckOutcome = { verdict: 'fail', id: 'Disabled k', what: 'the key is Disabled', fix: 'enable it' };
 const blind: CheckOutcome = { verdict: 'unknown', id: 'silent kms', what: 'kms does not answer', fix: 'wait' };
+const warning: CheckOutcome = { verdict: 'warn', id: 'under-way web', what: 'web is being deployed', fix: 'wait' };
 const PASS: CheckOutcome = { verdict: 'pass' };
 
 /** Plays looks at one check, an hour apart, as the function does; what was told after each, in short. */
-function play(judged: readonly CheckOutcome[], posted: (hour: number) => boolean = () => true) {
+function play(
+  judged: readonly CheckOutcome[],
+  posted: (hour: number) => boolean = () => true,
+  check: 'kms-keys' | 'deployments' | 'images' = 'kms-keys',
+) {
   const written: ReadinessSnapshot[] = [];
   let state: Readiness = EMPTY_READINESS;
   const told = judged.map((one, hour) => {
-    const look: CheckRunResults = new Map([['kms-keys', [one]]]);
+    const look: CheckRunResults = new Map([[check, [one]]]);
     const next = applyCheckResults(state, look, at(hour), at(hour - 1));
     const news = findReadinessChanges(next, written, at(hour));
     const kept = posted(hour) ? markChangesNotified(next, news) : next;
@@ -63,6 +68,28 @@ describe('readiness notifications', () => {
     const second = applyCheckResults(first, look, at(0.01), at(0));
     expect(findReadinessChanges(second, [{ at: at(0), state: first }], at(0.01)).added).toEqual([]);
   });
+});
+
+describe.each(['deployments', 'images'] as const)('a release, as `%s` sees it', (check) => {
+  const listPosts = (...outcomes: CheckOutcome[]) => play(outcomes, undefined, check).told;
+  const busyDay = [PASS, warning, PASS, warning, PASS, warning, PASS];
+
+  test('is recorded at once, but not posted', () => {
+    expect(play([warning], undefined, check).state.findings).toMatchObject([warning]);
+    expect(listPosts(...busyDay).join('')).toBe('');
+  });
+
+  test('is posted by the next check if it is stuck, also on a busy day', () => {
+    expect(listPosts(...busyDay, warning, warning, PASS).slice(-3)).toEqual(['', 'warn', 'gone']);
+  });
+
+  test('is posted at once if it fails', () => {
+    expect(listPosts(fault)).toEqual(['fail']);
+  });
+});
+
+test('a warning of another check is posted at once', () => {
+  expect(play([warning]).told).toEqual(['warn']);
 });
 
 test('a finding keeps its original timestamp while its check returns `unknown`', () => {

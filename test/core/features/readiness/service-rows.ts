@@ -41,6 +41,16 @@ export const OF_SERVICES = {
       'fail: failed web@us-east-1',
     ],
     [
+      'ECS rolls a failed one back',
+      service({
+        deployments: [
+          { status: 'PRIMARY', rolloutState: 'IN_PROGRESS' },
+          { status: 'ACTIVE', rolloutState: 'FAILED' },
+        ],
+      }),
+      'warn: under-way web@us-east-1',
+    ],
+    [
       'one under way',
       service({ deployments: [{ status: 'PRIMARY', rolloutState: 'IN_PROGRESS' }] }),
       'warn: under-way web@us-east-1',
