@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Random } from '../../simulator/random.ts';
 import { needsRoute53 } from '../world/kinds/traffic.ts';
 import { drawReaction, pick, pickName, repeat } from './lots.ts';
-import { drawVariant, listVariants, PARTIAL_STANDBY_FAULTS } from './request-faults.ts';
+import { drawVariant, listVariants, STANDBY_REQUEST_FAULTS } from './request-faults.ts';
 import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.ts';
 
 /**
@@ -90,10 +90,10 @@ export function drawPartialOutage(random: Random, fits: (what: string) => boolea
   };
 }
 
-/** Gives some acts a standby that fails in part: before users move, while they do, or once they are there. */
+/** Gives some acts a standby that fails some or all requests: before users move, while they do, or once they are there. */
 export function drawStandbyOutage(random: Random, act: Act): Act {
   if (random.next() >= 1 / 15) return act;
-  const what = pickName(random, Object.keys(PARTIAL_STANDBY_FAULTS));
+  const what = pickName(random, Object.keys(STANDBY_REQUEST_FAULTS));
   const at = pick(random, ['before', 'before', 'asked', 'promote-database', 'verify', 'ended']);
   return { ...act, troubles: [...act.troubles, { what, at, after_s: 0, lasts_min: pick(random, [8, 25]) }] };
 }

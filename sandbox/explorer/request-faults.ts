@@ -9,7 +9,7 @@ const WAYS: Readonly<Record<string, ApplicationFault>> = {
   hangs: { how: 'hang' },
   'answers-late': { how: 'late' },
   refuses: { how: 'refuse' },
-  ...Object.fromEntries([302, 404, 429, 500].map((status) => [`answers-${status}`, { status }])),
+  ...Object.fromEntries([302, 403, 404, 429, 500, 502, 504].map((status) => [`answers-${status}`, { status }])),
 };
 
 /** Returns a fault for each way and share, with a name such as `home-hangs-60-percent`. */
@@ -33,13 +33,13 @@ const VARIANTS: Readonly<Record<string, Readonly<Record<string, Trouble>>>> = {
   'standby-answers-503': buildFaults('standby', 100),
 };
 
-export const PARTIAL_STANDBY_FAULTS: Readonly<Record<string, Trouble>> = buildFaults('standby', 30, 60, 90);
+export const STANDBY_REQUEST_FAULTS: Readonly<Record<string, Trouble>> = buildFaults('standby', 30, 60, 90, 100);
 
 /** Faults that fail the application's requests in other ways than with 503. */
 export const REQUEST_FAULTS: Readonly<Record<string, Trouble>> = Object.assign(
   {},
   ...Object.values(VARIANTS),
-  PARTIAL_STANDBY_FAULTS,
+  STANDBY_REQUEST_FAULTS,
 );
 
 export const listVariants = (what: string): string[] => Object.keys(VARIANTS[what] ?? {});
