@@ -2,8 +2,6 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
 import { coversHost, listRecordNames } from './alias.ts';
 
-export const isRefusalStatus = (status: number): boolean => status === 401 || status === 403;
-
 /** Returns whether a CDN or an accelerator may stand between users and the load balancers. */
 export function hasFront({ traffic, verify }: Pick<ApplicationConfig, 'traffic' | 'verify'>): boolean {
   const ownNames = [...listRecordNames(traffic), traffic.home.target, traffic.standby.target];

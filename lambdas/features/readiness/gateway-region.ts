@@ -1,6 +1,6 @@
+import { doesStatusPass } from '../../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Side } from '../../../core/base/side.ts';
-import { doesStatusPass } from '../../../core/plan/http-status.ts';
 import { askApplication } from '../../aws/application-request.ts';
 import { queryAddressRegion } from '../../aws/reverse-dns.ts';
 import { findSideByHeader } from '../../aws/traffic.ts';

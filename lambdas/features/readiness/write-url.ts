@@ -1,3 +1,4 @@
+import { doesStatusPass } from '../../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { mayMove } from '../../../core/base/mode.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
@@ -5,7 +6,6 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { Readiness } from '../../../core/engine/readiness.ts';
 import { canTestWriteUrl, hasWriteUrlWarning } from '../../../core/engine/test-write.ts';
 import { CONCLUSIVE_WAIT_MS, COUNTED_CHECKS } from '../../../core/plan/checks.ts';
-import { doesStatusPass } from '../../../core/plan/http-status.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import { sendWriteRequest } from '../../aws/write-request.ts';
 import { tryCall } from '../../base/errors.ts';

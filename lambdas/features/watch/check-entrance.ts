@@ -1,11 +1,10 @@
-import { isRefusalStatus } from '../../../core/aws/front.ts';
+import { isEntranceRefusalStatus } from '../../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { EntranceAnswer } from '../../../core/features/watch/entrances.ts';
 import { CONCLUSIVE_WAIT_MS, doChecksPass } from '../../../core/plan/checks.ts';
 import type { EntrancePlace } from '../../../core/plan/entrance-health.ts';
-import { isRedirectStatus } from '../../../core/plan/http-status.ts';
 import { createLimiter } from '../../base/limiter.ts';
-import { type HealthReply, type HealthSample, sampleHealth } from '../../plan/health-requests.ts';
+import { type HealthSample, sampleHealth } from '../../plan/health-requests.ts';
 
 // Together these take at most 400 of `applicationSockets`, so no batch is cut short or waits past its deadline.
 const singleChecks = createLimiter(100);
@@ -24,15 +23,12 @@ export const checkEntrance = (
     return toAnswer(await sampleHealth(entrance, side, { timeout_ms: CONCLUSIVE_WAIT_MS, checkCount }), checkCount);
   });
 
-const isRefusal = ({ status = 0 }: HealthReply): boolean =>
-  isRedirectStatus(status) || isRefusalStatus(status) || status === 429;
-
 function toAnswer({ health, replies }: HealthSample, checkCount: number): EntranceAnswer | undefined {
   if (health.known && health.value.hasNoAddress) return { kind: 'fails', detail: health.value.detail };
   if (replies.length < checkCount) return undefined;
   if (!health.known || health.value.result === 'fenced') return { kind: 'inconclusive', detail: '' };
   // A rate limit may refuse a part of the batch. The other requests still show what users get.
-  const admitted = replies.filter((reply) => !isRefusal(reply)).map(({ answer }) => answer);
+  const admitted = replies.filter(({ status = 0 }) => !isEntranceRefusalStatus(status)).map(({ answer }) => answer);
   const failed = admitted.filter(({ result }) => result !== 'ok');
   const { detail } = failed[0] ?? health.value;
   if (admitted.length === 0) return { kind: 'refused', detail };

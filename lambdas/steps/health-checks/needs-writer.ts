@@ -1,3 +1,4 @@
+import { isServerErrorStatus } from '../../../core/aws/answer-meaning.ts';
 import { createUnmeasuredCheck, createWarningCheck, type DrillStepCheck } from '../../../core/base/check-results.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { HealthReply } from '../../plan/health-requests.ts';
@@ -16,7 +17,7 @@ export function excuseMissingWriter(
   const isExplained =
     verify.needsWriter === true &&
     replies.length > 0 &&
-    replies.every(({ status = 0, isFromLoadBalancer }) => status >= 500 && !isFromLoadBalancer);
+    replies.every(({ status = 0, isFromLoadBalancer }) => isServerErrorStatus(status) && !isFromLoadBalancer);
   if (!isExplained) return failedCheck;
   const { host } = new URL(verify.healthUrl);
   const says = `${failedCheck.says}. That is expected with verify.needsWriter: true`;

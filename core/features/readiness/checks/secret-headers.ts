@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { isRefusalStatus } from '../../../aws/answer-meaning.ts';
 import { formatUnusableSecret, parseSecretHeaders } from '../../../aws/secret-headers.ts';
 import { SIDES } from '../../../base/side.ts';
 import {
@@ -12,7 +13,6 @@ import {
   warn,
 } from '../../../checks/check.ts';
 import { parseReadSubject } from '../../../checks/finding-ids.ts';
-import { isRefusalStatus } from '../../../plan/closed.ts';
 
 const STORE_OPTIONS = '--secret-string file://headers.json # such as {"X-Name": "value"}';
 
