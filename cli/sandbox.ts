@@ -3,6 +3,7 @@ import { withSlashCommand } from '../core/base/slash-command.ts';
 import type { Closure } from '../sandbox/application/admission.ts';
 import { LiveClock } from '../sandbox/ports/clock.ts';
 import { type OpenPorts, openPorts, PortTaken } from '../sandbox/ports/ports.ts';
+import { checkReadinessSoon } from '../sandbox/world/capacity.ts';
 import { createWorld, type World } from '../sandbox/world/world.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { runBrowserSandbox } from './browser.ts';
@@ -85,6 +86,7 @@ async function openSandbox({
     changes: { closed },
     isWatched: true,
   });
+  checkReadinessSoon(world);
   await clock.goLive(openedAt_ms);
   return { world, listeners: await openPorts({ world, speed, portBase }) };
 }

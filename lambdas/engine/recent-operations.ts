@@ -38,7 +38,7 @@ export interface ApplicationHistory extends RecentOperations {
 }
 
 /** An operation that took the lock of an application. */
-interface LockEntry {
+export interface LockEntry {
   readonly id: string;
   readonly at: string;
   readonly seq: number;
@@ -95,7 +95,7 @@ export async function readOperationIndex(ledger: Ledger, application: string): P
   return event?.type === 'operations-indexed' ? event.data : EMPTY_INDEX;
 }
 
-const LOCK_ENTRIES_PER_READ = 500;
+export const LOCK_ENTRIES_PER_READ = 500;
 /** How many operations' cached streams one DynamoDB call can check (stream-cache.ts). */
 export const OPERATIONS_PER_READ = 16;
 /**

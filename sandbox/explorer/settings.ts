@@ -2,7 +2,6 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { ROUTINGS } from '../../core/base/config/traffic.ts';
 import { inAnotherAccount } from '../rehearsal/scenarios/accounts.ts';
 import { byControls } from '../rehearsal/scenarios/arc.ts';
-import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
 import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
 import { withBothRegions } from '../rehearsal/scenarios/both-regions.ts';
 import { withDrivers } from '../rehearsal/scenarios/count-drivers.ts';
@@ -16,7 +15,7 @@ import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby
 import { withoutRegionHeader } from '../rehearsal/scenarios/switch-configs.ts';
 import { withOwnApprovers } from '../rehearsal/scenarios/teams.ts';
 import { WORKERS } from '../rehearsal/scenarios/workers.ts';
-import { growService, sampleLoad } from '../world/capacity.ts';
+import { checkReadinessSoon, growService, sampleLoad } from '../world/capacity.ts';
 import { withReplaceableReplica } from '../world/databases.ts';
 import type { OwnAnswers } from '../world/own-functions.ts';
 import type { SeedChanges } from '../world/seed-changes.ts';

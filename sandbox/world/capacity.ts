@@ -98,6 +98,10 @@ export async function sampleLoad(world: World): Promise<void> {
   await world.lambda.invoke(world.deployment.region, getDeployedFunctionName(DEFAULT_PREFIX, 'readiness'), {});
 }
 
+/** Runs the hourly readiness check once metrics exist. */
+export const checkReadinessSoon = (world: World): void =>
+  void world.clock.sleep(3 * 60_000).then(() => sampleLoad(world));
+
 /** Returns how many tasks or instances of a service run. */
 export const countRunning = (app: RunningApplication, service: ServiceConfig, side: Side): number =>
   getComputeKind(service).listTargets(app, service, side).length;

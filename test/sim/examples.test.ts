@@ -17,6 +17,8 @@ const FIRST_WARNINGS: Readonly<Record<string, RegExp>> = {
   'accelerator.yaml': /^warn: (Global Accelerator avoids eu-central-1|verify.healthUrl uses http:)/,
 };
 
+const COLD_FILES = ['accelerator.yaml', 'database-name.yaml', 'eks.yaml'];
+
 /** A drill cannot send an HTTP smoke test to a load balancer that is closed to Muster. */
 const withLambdaSmokeTest = (text: string): string =>
   text.replace(/smokeTests:.*/, 'smokeTests: [{ kind: lambda, name: order, function: pay-smoke-test }]');
@@ -95,7 +97,9 @@ test.each(DEPLOYMENTS)(
     const listNewFindings = () => listFindings().filter((text) => !FIRST_WARNINGS[title]?.test(text));
     await pass(120);
     expect.soft(listNewFindings()).toEqual([]);
-    expect.soft(await askStatus()).toContain('is ready to promote');
+    expect
+      .soft(await askStatus())
+      .toContain(COLD_FILES.includes(title) ? 'no drill has seen it serve' : 'is ready to promote');
 
     for (const app of world.applications) {
       await play(() =>

@@ -6,6 +6,7 @@ import type { Topology } from '../../../core/plan/topology.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';
 import { type ObservationLimits, STATUS_LIMITS } from '../../plan/limits.ts';
 import { type ObserveTopology, observeTopology } from '../../plan/observe.ts';
+import { repeatMissedProbe } from './missed-probe.ts';
 
 /** Route 53 throttles an account, so a list reads the DNS records of only this many applications. */
 const MAX_RECORD_READS = 3;
@@ -16,7 +17,7 @@ const MAX_RECORD_READS = 3;
  */
 export function createListObserver(): ObserveTopology {
   const reads: Promise<Topology>[] = [];
-  return async (name: string, app: ApplicationConfig, limits: ObservationLimits = STATUS_LIMITS) => {
+  const observe = async (name: string, app: ApplicationConfig, limits: ObservationLimits): Promise<Topology> => {
     if (getTrafficRules(app.traffic).isRoutedHome === null) return observeTopology(name, app, limits);
     if (reads.length < MAX_RECORD_READS) {
       const read = observeTopology(name, app, { ...limits, dnsRecordScope: 'moved' });
@@ -29,4 +30,5 @@ export function createListObserver(): ObserveTopology {
     );
     return failure && others.length === MAX_RECORD_READS - 1 ? { ...topology, recordSets: failure } : topology;
   };
+  return async (name, app, limits = STATUS_LIMITS) => repeatMissedProbe(app, await observe(name, app, limits));
 }

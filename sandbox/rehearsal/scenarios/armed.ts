@@ -4,7 +4,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { breakPath } from '../../watch/losses.ts';
 import { failCalls } from '../../world/api-faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
-import { sampleLoad } from '../../world/capacity.ts';
+import { checkReadinessSoon, sampleLoad } from '../../world/capacity.ts';
 import { ACCOUNT, type World } from '../../world/world.ts';
 import { retry } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
@@ -46,10 +46,6 @@ export const armApplication = (config: Config, name: string): Config =>
     ...withHomeCheck(app),
     armed: app.armed ?? { veto_s: 60, maxLoss_s: 300 },
   }));
-
-/** Runs the hourly readiness check once metrics exist. */
-export const checkReadinessSoon = (world: World): void =>
-  void world.clock.sleep(3 * MINUTE_MS).then(() => sampleLoad(world));
 
 export const findArmedRequest = (world: World, name: string): Operation | undefined =>
   world

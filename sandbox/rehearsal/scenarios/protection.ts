@@ -1,9 +1,9 @@
 import type { WebACL } from '@aws-sdk/client-wafv2';
 import type { RunningApplication } from '../../world/applications.ts';
+import { checkReadinessSoon } from '../../world/capacity.ts';
 import { admitRange, buildWebAcl, getVpcCidr, setIngress, TRAIL_NAME } from '../../world/seed-protection.ts';
 import type { World } from '../../world/world.ts';
 import type { Scenario } from '../scenario.ts';
-import { checkReadinessSoon } from './armed.ts';
 import { homeRegionLost } from './basic.ts';
 
 export function changeStandbyWebAcl(

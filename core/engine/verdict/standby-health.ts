@@ -1,0 +1,48 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { EarlierEvidence } from '../../plan/assessment.ts';
+import { isServedOnlyByWorkers, isWorkerService } from '../../plan/capacity-calls.ts';
+import { isClosed } from '../../plan/closed.ts';
+import { areUsersServedPastBothDoors } from '../../plan/count-checks.ts';
+import { listLoadBalancedServices } from '../../plan/idle-services.ts';
+import { doesRegionPass } from '../../plan/missed-probe.ts';
+import { getApplicationAnswer, isRegionLost, type Placement } from '../../plan/placement.ts';
+import type { StandbyHealth } from '../standby-evidence.ts';
+import { judgeHealthPage } from './standby.ts';
+
+/** Returns the names of the services that take requests, idle at zero tasks, and are not seen to run one. */
+export const listColdServices = (app: ApplicationConfig, placement?: Placement): readonly string[] =>
+  listLoadBalancedServices(app)
+    .filter((service) => {
+      const count = placement?.regions[app.standby]?.services[service.name];
+      return service.idle.desired === 0 && !isWorkerService(service) && !(count?.known && count.value.running > 0);
+    })
+    .map(({ name }) => name);
+
+/** Evaluates the application in the standby. `isReported` is true if the watch has reported a failure and no recovery yet. */
+export function evaluateStandbyHealth(
+  app: ApplicationConfig,
+  placement: Placement,
+  earlier: EarlierEvidence = {},
+  isReported = false,
+): StandbyHealth {
+  const answer = getApplicationAnswer(placement, app.standby);
+  return {
+    state: findState(app, placement, earlier),
+    detail: answer.known ? answer.value.detail : answer.why,
+    parts: judgeHealthPage(app, placement, earlier, isReported),
+  };
+}
+
+function findState(app: ApplicationConfig, placement: Placement, earlier: EarlierEvidence): StandbyHealth['state'] {
+  // Another service may answer the health endpoint, so a pass proves nothing of a cold one.
+  if (listColdServices(app, placement).length > 0) return 'cold';
+  if (doesRegionPass(placement, app.standby)) return 'serves';
+  // Many health endpoints fail with the writer, so the loss of home takes no proof away.
+  if (earlier.passedWhilePassive?.includes(app.standby) && isRegionLost(placement, app.home)) return 'serves';
+  if (isServedOnlyByWorkers(app)) return 'idle';
+  const answer = getApplicationAnswer(placement, app.standby);
+  // If the public name is closed too, Muster would miss an outage, and no drill makes up for that.
+  if (isClosed(answer)) return isClosed(placement.users) ? 'unseen' : 'closed';
+  if (answer.known && areUsersServedPastBothDoors(placement)) return 'closed';
+  return (answer.known ? app.verify.needsWriter === true : app.listener !== undefined) ? 'idle' : 'unseen';
+}
