@@ -1,15 +1,15 @@
-import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import type { EarlierEvidence } from '../../plan/assessment.ts';
 import { isServedOnlyByWorkers, isWorkerService } from '../../plan/capacity-calls.ts';
 import { isClosed } from '../../plan/closed.ts';
 import { areUsersServedPastBothDoors } from '../../plan/count-checks.ts';
-import { listLoadBalancedServices } from '../../plan/idle-services.ts';
+import { isStandbyEmpty, listLoadBalancedServices } from '../../plan/idle-services.ts';
 import { doesRegionPass } from '../../plan/missed-probe.ts';
 import { getApplicationAnswer, isRegionLost, type Placement } from '../../plan/placement.ts';
 import type { StandbyHealth } from '../standby-evidence.ts';
 import { judgeHealthPage } from './standby.ts';
 
-/** Returns the names of the services that take requests, idle at zero tasks, and are not seen to run one. */
+/** Returns the names of the services that may take requests, idle at zero tasks, and are not seen to run one. */
 export const listColdServices = (app: ApplicationConfig, placement?: Placement): readonly string[] =>
   listLoadBalancedServices(app)
     .filter((service) => {
@@ -34,11 +34,15 @@ export function evaluateStandbyHealth(
 }
 
 function findState(app: ApplicationConfig, placement: Placement, earlier: EarlierEvidence): StandbyHealth['state'] {
-  // Another service may answer the health endpoint, so a pass proves nothing of a cold one.
-  if (listColdServices(app, placement).length > 0) return 'cold';
+  const coldNames = listColdServices(app, placement);
+  // Something else may answer the health endpoint, so a pass proves nothing of a cold service that takes requests.
+  const takesRequests = ({ standby }: ServiceConfig): boolean =>
+    standby.targetGroupArn !== undefined || isStandbyEmpty(app);
+  if (app.services.some((service) => coldNames.includes(service.name) && takesRequests(service))) return 'cold';
   if (doesRegionPass(placement, app.standby)) return 'serves';
   // Many health endpoints fail with the writer, so the loss of home takes no proof away.
   if (earlier.passedWhilePassive?.includes(app.standby) && isRegionLost(placement, app.home)) return 'serves';
+  if (coldNames.length > 0) return 'cold';
   if (isServedOnlyByWorkers(app)) return 'idle';
   const answer = getApplicationAnswer(placement, app.standby);
   // If the public name is closed too, Muster would miss an outage, and no drill makes up for that.
