@@ -1,4 +1,4 @@
-import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
+import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { EarlierEvidence } from '../../plan/assessment.ts';
 import { isServedOnlyByWorkers, isWorkerService } from '../../plan/capacity-calls.ts';
 import { isClosed } from '../../plan/closed.ts';
@@ -34,19 +34,23 @@ export function evaluateStandbyHealth(
 }
 
 function findState(app: ApplicationConfig, placement: Placement, earlier: EarlierEvidence): StandbyHealth['state'] {
-  const coldNames = listColdServices(app, placement);
-  // Something else may answer the health endpoint, so a pass proves nothing of a cold service that takes requests.
-  const takesRequests = ({ standby }: ServiceConfig): boolean =>
-    standby.targetGroupArn !== undefined || isStandbyEmpty(app);
-  if (app.services.some((service) => coldNames.includes(service.name) && takesRequests(service))) return 'cold';
+  if (hasColdTargets(app, placement)) return 'cold';
   if (doesRegionPass(placement, app.standby)) return 'serves';
   // Many health endpoints fail with the writer, so the loss of home takes no proof away.
   if (earlier.passedWhilePassive?.includes(app.standby) && isRegionLost(placement, app.home)) return 'serves';
-  if (coldNames.length > 0) return 'cold';
+  if (listColdServices(app, placement).length > 0) return 'cold';
   if (isServedOnlyByWorkers(app)) return 'idle';
   const answer = getApplicationAnswer(placement, app.standby);
   // If the public name is closed too, Muster would miss an outage, and no drill makes up for that.
   if (isClosed(answer)) return isClosed(placement.users) ? 'unseen' : 'closed';
   if (answer.known && areUsersServedPastBothDoors(placement)) return 'closed';
   return (answer.known ? app.verify.needsWriter === true : app.listener !== undefined) ? 'idle' : 'unseen';
+}
+
+/** Returns whether a cold service takes requests. Something else may answer the health endpoint, so a pass proves nothing. */
+export function hasColdTargets(app: ApplicationConfig, placement: Placement): boolean {
+  const coldNames = listColdServices(app, placement);
+  return app.services.some(
+    ({ name, standby }) => coldNames.includes(name) && (standby.targetGroupArn !== undefined || isStandbyEmpty(app)),
+  );
 }

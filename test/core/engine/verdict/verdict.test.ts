@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
+import type { DrillResults } from '../../../../core/engine/standby-evidence.ts';
 import { judgeReadiness, type VerdictRecords } from '../../../../core/engine/verdict/verdict.ts';
 import { NO_RESOLVER_CODE } from '../../../../core/plan/count-checks.ts';
 import type { Placement } from '../../../../core/plan/placement.ts';
 import { NO_FINDINGS } from '../../../../core/plan/watch-findings.ts';
 import { later } from '../../fixture.ts';
-import { config } from '../../messages-world.ts';
+import { config, over } from '../../messages-world.ts';
 import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../../placements.ts';
 
 const app = config.applications['shop'] as ApplicationConfig;
@@ -38,6 +39,14 @@ const failing = placementOf({ standby: 'failing' });
 const empty = withRegion(failing, STANDBY, { services: { web: { ...known({ desired: 0, running: 0 }), at: now } } });
 const refuse = (region: string, code: string) =>
   watch(withRegion(placementOf(), region, { services: { web: { ...unknown(code, code), at: now } } }));
+const discarded = withRegion(placementOf(), STANDBY, { frontDoor: { ...unknown('home answered'), at: now } });
+const firstMiss = { watched: { ...watch(failing).watched, isFirstStandbyMiss: true as const } };
+const proofOf = (age_days: number) => ({ kind: 'drill', at: later(-age_days * 86_400) });
+const drilled = (results: Partial<DrillResults> = { lastServed: proofOf(1), lastStarted: proofOf(1) }) => ({
+  readiness: { ...readiness, drills: { throughSeq: 1, failures: [], ...results } },
+});
+const failedDrill = drilled({ failures: [{ step: 'smoke-tests', name: 'order', what: 'order failed' }] });
+const cold = { services: app.services.map((service) => ({ ...service, idle: { min: 0, desired: 0, max: 4 } })) };
 
 test.each<[string, string, Partial<VerdictRecords>]>([
   ['a sound application', 'ready', {}],
@@ -58,6 +67,17 @@ test.each<[string, string, Partial<VerdictRecords>]>([
     'unknown',
     { ...find('unknown', `silent rds@${STANDBY}`), ...watch(placementOf({ home: 'lost' })) },
   ],
+  ['hourly checks that have never run', 'unknown', { readiness: { ...readiness, passed: [] } }],
+  ['a watch that has recorded nothing', 'unknown', { watched: undefined }],
+  [
+    'a discarded answer, also after a drill',
+    'unknown',
+    { ...watch(discarded), ...drilled({ lastServed: proofOf(1) }) },
+  ],
+  ['a failed drill', 'not-ready', failedDrill],
+  ['an unreadable drill', 'unknown', drilled({ unreadDrill: 'drill-shop-1' })],
+  ['the first missed probe', 'ready', firstMiss],
+  ['the same after a reported failure', 'not-ready', { ...firstMiss, ...reported }],
   ['hourly checks that have stopped', 'unknown', { readinessCheckedAt: later(-3 * 3600) }],
   ['a watch that has stopped', 'unknown', watch(placementOf({ seconds: -3600 }))],
   ['a lagging replica', 'not-ready', lagging],
@@ -70,7 +90,7 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   ['a page that fails with the writer', 'unknown', watch(placementOf({ home: 'database-down', standby: 'failing' }))],
   [
     'origins that only a CDN reaches',
-    'ready',
+    'unknown',
     watch(placementOf({ home: 'silent', standby: 'silent', users: 'ok' }), []),
   ],
   [
@@ -88,10 +108,9 @@ test.each<[string, string, Partial<VerdictRecords>]>([
 });
 
 test('a readiness check that the configuration rules out is listed as not checked', () => {
-  const services = app.services.map((service) => ({ ...service, idle: { min: 0, desired: 0, max: 4 } }));
   const verdicts = [
-    judge(watch(empty), { services }),
-    judge(watch(failing), { verify: { ...app.verify, needsWriter: true } }),
+    judge({ ...watch(empty), ...drilled() }, cold),
+    judge({ ...watch(failing), ...drilled() }, { verify: { ...app.verify, needsWriter: true } }),
   ];
   expect(verdicts.map(({ answer, notChecked }) => [answer, notChecked.join()])).toEqual([
     ['ready', expect.stringContaining('the cold standby of web')],
@@ -117,3 +136,52 @@ test.each(['', HOME, STANDBY])(
     expect(answers).toEqual(['ready', 'unknown']);
   },
 );
+
+test.each([
+  [{ lastStarted: proofOf(399) }, 'ready'],
+  [{ lastStarted: proofOf(401) }, 'unknown'],
+  [{ lastServed: proofOf(1) }, 'unknown'],
+])('a cold standby with %j is %s', (results, answer) => {
+  expect(judge({ ...watch(empty), ...drilled(results) }, cold).answer).toBe(answer);
+});
+
+test('a passing health endpoint proves nothing of a standby without a task', () => {
+  const placement = withRegion(placementOf(), STANDBY, { services: empty.regions[STANDBY]?.services ?? {} });
+  expect(judge(watch(placement), cold).answer).toBe('unknown');
+});
+
+const drill = { smokeTests: [], scaleOut_percent: 50 };
+test.each<[string, object, true | undefined]>([
+  ['run a drill.', { drill }, true],
+  ['set mode: drill and drill.scaleOut_percent in', { mode: 'observe', drill: undefined }, undefined],
+  ['set drill.host in', { drill, listener: {} }, undefined],
+  ['set a page of', { drill, verify: { ...app.verify, needsWriter: true } }, undefined],
+])('the advice for a cold standby begins with "%s"', (fix, change, needsDrill) => {
+  const [reason] = judge(watch(empty), { ...cold, listener: undefined, ...change }).reasons;
+  expect([reason?.fix.slice(0, fix.length), reason?.needsDrill]).toEqual([fix, needsDrill]);
+});
+
+test('an accepted risk shows its reason, and covers no other risk', () => {
+  const accept = (check: 'last-drill' | 'standby-seen') => ({ readiness: { leaveOut: [{ check, why: 'we know' }] } });
+  const accepted = { answer: 'ready', notChecked: expect.arrayContaining([expect.stringContaining('we know')]) };
+  expect(judge(failedDrill, accept('last-drill'))).toMatchObject(accepted);
+  expect(judge(watch(discarded), accept('standby-seen'))).toMatchObject(accepted);
+  expect(judge(failedDrill, accept('standby-seen')).answer).toBe('not-ready');
+  expect(judge(watch(discarded), accept('last-drill')).answer).toBe('unknown');
+});
+
+test('a failed drill does not count in the mode observe', () => {
+  expect(judge(failedDrill, { mode: 'observe' }).answer).toBe('ready');
+});
+
+test('a failure from before a move is unknown until the next check', () => {
+  const records = known({
+    findings: NO_FINDINGS,
+    ...find('fail', 'key'),
+    readinessCheckedAt: now,
+    ...watch(placementOf()),
+  });
+  expect(judgeReadiness(app, { now, records, operations: [over().operation()] }).reasons).toMatchObject([
+    { verdict: 'unknown', what: 'before the last move, key' },
+  ]);
+});

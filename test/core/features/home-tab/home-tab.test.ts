@@ -4,7 +4,7 @@ import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
 import { replaceSlackDatesWithUtc } from '../../../../core/engine/format/text.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { createNextPlacementRecord } from '../../../../core/engine/placement-history.ts';
-import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
+import { EMPTY_READINESS, type Readiness } from '../../../../core/engine/readiness.ts';
 import { listFailbackEntries } from '../../../../core/features/groups/failback-list.ts';
 import { renderHomeView } from '../../../../core/features/home-tab/home-view.ts';
 import { type ApplicationOverview, buildOverview } from '../../../../core/features/home-tab/overview.ts';
@@ -24,7 +24,7 @@ function overviewOf(
   operations: readonly Operation[] = [],
   now = later(30),
   bothRegions?: Partial<Placement>,
-  readiness = EMPTY_READINESS,
+  readiness: Readiness = { ...EMPTY_READINESS, passed: ['ttl'] },
   findings = NO_FINDINGS,
 ) {
   const app = config.applications['shop'];

@@ -21,7 +21,7 @@ import { statusOf } from '../../status-world.ts';
 const observe = (change: Partial<Topology>, findings: WatchFindings = NO_FINDINGS): ApplicationStatus =>
   statusOf({
     topology: topology('healthy', change),
-    records: { findings, drillEvents: [], operations: [], readiness: EMPTY_READINESS },
+    records: { findings, drillEvents: [], operations: [], readiness: { ...EMPTY_READINESS, passed: ['ttl'] } },
   });
 const listTexts = (status: ApplicationStatus): readonly string[] => [
   formatShortStatus(status, config, buildUnknownSelfTestStatus('')),

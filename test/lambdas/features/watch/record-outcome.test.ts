@@ -11,7 +11,9 @@ useWatchedShop();
 
 async function listReasons(name = 'shop', app = shop()): Promise<readonly string[]> {
   const records = known(await createVerdictReader(ledger)(name, app));
-  return judgeReadiness(app, { now: later(60), records }).reasons.map(({ what }) => what);
+  return judgeReadiness(app, { now: later(60), records })
+    .reasons.filter(({ source }) => source !== 'unseen')
+    .map(({ what }) => what);
 }
 
 test('an application is not ready while the watch fails for it, although its placement is recorded', async () => {
