@@ -39,6 +39,8 @@ export interface Evidence {
   readonly usersDoubt?: string;
   /** True if the users' region has recently recovered and failed again. Its current checks then overstate its failures. */
   readonly isSourceFlapping?: boolean;
+  /** True if the users' region only seems lost (hidden-home.ts). */
+  readonly isSourceHidden?: boolean;
 }
 
 type Case = Move & Evidence & Pick<Assessment, 'users' | 'target'> & { readonly app: ApplicationConfig };
@@ -172,8 +174,11 @@ const haveAllUsersMoved = ({ app, placement, to }: Case): boolean =>
 export const isFailure = (observed: Observed<unknown> | undefined): observed is Unobserved =>
   observed?.known === false && observed.code !== 'throttled' && !isNotFound(observed) && !isUnsent(observed);
 
-function findRepeatedFailure(need: RegionNeed, { app, earlier, from, placement }: Case): string | undefined {
-  if (isRegionLost(placement, from)) return undefined;
+function findRepeatedFailure(
+  need: RegionNeed,
+  { app, earlier, from, isSourceHidden, placement }: Case,
+): string | undefined {
+  if (isRegionLost(placement, from) && !isSourceHidden) return undefined;
   // Ignore observations from while the whole region was lost, because they say nothing about a single API now.
   const [newest, second] = [placement, ...(earlier?.placements ?? []).toReversed()]
     .filter((seen) => need.region in seen.regions && !isRegionLost(seen, need.region))
