@@ -117,11 +117,13 @@ function formatPromoteLines({
   mode = 'move',
   home,
   measured: measuredMoves,
+  isRecheckPending,
   operation,
   promote,
   shortServices,
 }: ApplicationStatus): readonly string[] {
-  if (operation !== null || !promote.ready || shortServices !== undefined || home.isUnconfirmed) return [];
+  if (operation !== null || !promote.ready || shortServices !== undefined) return [];
+  if (home.isUnconfirmed || isRecheckPending) return [];
   const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
   const methodNote = database === null ? '' : ` ${quoteText(methodWhy)}`;
   const [minDowntime_s, maxDowntime_s] = downtime_s;

@@ -1,9 +1,11 @@
 import { expect, test, vi } from 'vitest';
+import { unknown } from '../../../../core/base/observed.ts';
 import { getCopyFaultsStreamName } from '../../../../core/engine/known-faults.ts';
 import { queryReadiness } from '../../../../lambdas/features/readiness/readiness.ts';
 import { queryStatus } from '../../../../lambdas/features/status/status.ts';
 import type { resampleHome } from '../../../../lambdas/plan/observe.ts';
 import { config, later, shop, topology } from '../../../core/fixture.ts';
+import { buildShape } from '../../../sim/stories/shape.ts';
 import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
 
 const scene = vi.hoisted(() => ({ topology: {}, recheckScopes: [] as (string | undefined)[] }));
@@ -47,6 +49,18 @@ test('a status recheck of several applications skips Route 53 to avoid throttlin
   const context = { config: { ...config(), applications }, environment: ENVIRONMENT, ledger };
   for await (const _ of queryStatus(context, { name: 'status', application: undefined }));
   expect(scene.recheckScopes).toEqual(['none', 'none']);
+});
+
+test('a list still knows that Route 53 is silent after a third check', async () => {
+  const ledger = memoryLedger({ now: () => later(0) });
+  const app = { ...shop(), traffic: shop(buildShape(['aurora', 'ecs', 'record'])).traffic };
+  const { home } = topology('lost');
+  scene.topology = { home: { ...home, samples: home.samples.slice(0, 1) }, recordSets: unknown('no answer', 'silent') };
+  const context = { config: { ...config(), applications: { shop: app, till: app } }, environment: ENVIRONMENT, ledger };
+  const answers: string[] = [];
+  for await (const { data } of queryStatus(context, { name: 'status', application: undefined }))
+    answers.push(JSON.stringify(data));
+  expect(answers.map((answer) => answer.includes('users-cannot-follow'))).toEqual([true, true]);
 });
 
 test('status and readiness call no application ready or armed while KMS does not sign', async () => {
