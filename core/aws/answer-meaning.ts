@@ -42,12 +42,20 @@ export const isNoOriginStatus = (status: number): boolean => [502, 504, 521, 522
 export const isRejectionStatus = (status: number): boolean =>
   !isServerErrorStatus(status) && status !== 408 && !isRateLimitStatus(status);
 
+/** The failing statuses that are no rejection, as a pattern for the runbook's scripts. */
+export const SERVER_FAILURE_GLOB = '5?? | 408 | 429';
+
 /**
  * Returns whether a further entrance may send this status to Muster alone. That is wider than `isRefusalStatus`, because
  * such an entrance gets no `verify.headers`, and is often a sign-in page or an API with a quota.
  */
 export const isEntranceRefusalStatus = (status: number): boolean =>
   isRedirectStatus(status) || isRefusalStatus(status) || isRateLimitStatus(status);
+
+/** A further entrance's rate limit may refuse a part of a batch. The other replies still show what users get. */
+export const omitRateLimited = <Reply extends { readonly status?: number }>(
+  replies: readonly Reply[],
+): readonly Reply[] => replies.filter(({ status = 0 }) => !isRateLimitStatus(status));
 
 /** How requests have failed. These fields are stored. */
 export interface FailureTraits {
@@ -56,8 +64,8 @@ export interface FailureTraits {
   /** True if the TLS handshake failed. Such a failure is not caused by the tasks or the database. */
   readonly isTlsError?: true;
   /**
-   * True for a failing 3xx or 4xx (`isRejectionStatus`). In a batch, no missing writer explains more than a tenth of the
-   * answers. Older records lack it.
+   * True for a failing 3xx or 4xx (`isRejectionStatus`). True for a batch if over a tenth of it failed in ways that no
+   * missing writer explains. Older records lack it.
    */
   readonly isRejected?: true;
   /** True if an AWS load balancer sent that rejection itself. */

@@ -255,7 +255,7 @@ describe('failback.sh', () => {
 
   test.each([
     ['False', 'COULD NOT WRITE after the move'],
-    ['True', 'us-east-1 is ready'],
+    ['True', 'A SWITCHOVER of shop'],
   ])(
     'if both regions serve users, failback.sh warns unless write forwarding is enabled: %s',
     (isRequested, expected) => {
@@ -271,7 +271,7 @@ describe('failback.sh', () => {
 
   test('failback.sh asks for confirmation before it moves the writer home', () => {
     const { said, changes } = play('failback.sh', [], 'no', away);
-    expect(said).toContain('us-east-1 is ready. A SWITCHOVER of shop brings writer and users home');
+    expect(said).toContain('A SWITCHOVER of shop brings writer and users home');
     expect(changes.filter((one) => !/us-east-1$/.test(one) || one.includes('cluster'))).toEqual([]);
   });
 

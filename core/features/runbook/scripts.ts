@@ -20,6 +20,7 @@ import { AWAIT_LAST_WRITES_BASH, MANUAL_STOP_WRITES_BASH, STOP_WRITES_BASH } fro
 import { PROMOTE_MAIN_BASH } from './bash/promote.ts';
 import { NO_SECRET_HEADERS_BASH, REQUESTS_BASH, SECRET_HEADERS_BASH } from './bash/requests.ts';
 import { listSwitchesBashParts } from './bash/switches.ts';
+import { renderTargetHealthBash } from './bash/target-health.ts';
 import { CACHES_BASH, SWITCH_LISTENER_BASH, VERIFY_TRAFFIC_BASH, WORKERS_BASH } from './bash/traffic.ts';
 import { renderOwnStepsBash } from './own-steps.ts';
 import { renderScriptSettings } from './settings.ts';
@@ -71,7 +72,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
       'standby',
       `Moves ${appName} from ${home} to ${standby}`,
       [...promoteUsage, ...databaseRunbook.extraMethods, FENCE_USAGE_ROW, IDLE_USAGE_ROW],
-      [...databaseRunbook.promoteBash, PROMOTE_MAIN_BASH],
+      [...databaseRunbook.promoteBash, renderTargetHealthBash(app, 'standby'), PROMOTE_MAIN_BASH],
     ),
     renderScript(
       FAILBACK_SCRIPT_NAME,
@@ -86,7 +87,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
         ],
         IDLE_USAGE_ROW,
       ],
-      [...databaseRunbook.failbackBash, FAILBACK_MAIN_BASH],
+      [...databaseRunbook.failbackBash, renderTargetHealthBash(app, 'home'), FAILBACK_MAIN_BASH],
     ),
     renderScript(
       FORCE_HOME_SCRIPT_NAME,

@@ -1,6 +1,12 @@
 import { bash } from '../../../base/shell.ts';
 
-export const NO_ENTRANCES_BASH = ['check_entrances', 'route_entrances', 'verify_entrances', 'confirm_entrances_left']
+export const NO_ENTRANCES_BASH = [
+  'check_entrances',
+  'await_entrance_targets',
+  'route_entrances',
+  'verify_entrances',
+  'confirm_entrances_left',
+]
   .map((name) => `${name}() { :; }`)
   .concat('may_start_later() { return 1; }')
   .join('\n');
@@ -38,6 +44,8 @@ check_entrances() {
   each_entrance in_entrance check_entrance || log "WARNING: this script cannot move the entrance above. If you go on, its users stay in $FROM"
   clear_denial
 }
+await_entrance_target() { [ "$HAS_HEALTH_URL" = no ] || await_target || exit 1; }
+await_entrance_targets() { each_entrance in_entrance await_entrance_target; }
 route_entrance() { log "$RECORD: to $TO_TARGET"; use_strategy; with_short_timeout check_traffic; "$1"; }
 # route_entrances FUNCTION: the function that has moved the main entrance.
 route_entrances() { ! declare -F use_strategy >/dev/null || each_entrance try_entrance route_entrance "$1"; }

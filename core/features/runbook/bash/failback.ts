@@ -17,7 +17,8 @@ prepare_move
 start_user_services
 run_own_capacity
 each_home_listener open_listener
-confirm "$TO is ready. A SWITCHOVER of $APP brings $\{MOVED_PARTS:-writer and users} home. $\{PLANNED_LOSS:-Nothing is lost}; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
+check_target
+confirm "A SWITCHOVER of $APP brings $\{MOVED_PARTS:-writer and users} home. $\{PLANNED_LOSS:-Nothing is lost}; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
 fence_workers
 [ -n "$\{NO_DATABASE:-}" ] || print_heading 'Move the writer'
 start_database_move switchover

@@ -9,6 +9,7 @@ move_planned() {
   confirm "A SWITCHOVER of $APP from $FROM to $TO. $\{PLANNED_LOSS:-Nothing is lost}; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
   start_user_services
   run_own_capacity
+  check_target
   fence_workers
   [ -n "$\{NO_DATABASE:-}" ] || print_heading 'Move the writer'
   start_database_move switchover
