@@ -87,7 +87,7 @@ export const FULL_EXCUSES: Readonly<Record<string, Excuse>> = {
     const { operation, committed_ms, promised_ms, until_ms } = move;
     const later = scene.history.filter(({ at_ms }) => at_ms >= committed_ms);
     const healed = later.find(({ faultShares }) => faultShares[operation.plan.to] === 0);
-    if (healed === later[0] || canCheckTarget(move, scene)) return [];
+    if (healed === later[0] || canCheckTarget(move, scene) || isRejectionPlain(move, scene)) return [];
     return [{ from_ms: committed_ms, to_ms: (healed?.at_ms ?? until_ms) + promised_ms }];
   }),
 
@@ -123,6 +123,25 @@ function canCheckTarget(
     facts.verdict === 'lost' ||
     (stage.wasHindered('database', approved_ms, approved_ms) && (faultShares?.[plan.from] ?? 0) >= 0.9);
   return watch && setup['needsWriter'] !== 'unsaid' && (writer === undefined || !isWriterHidden);
+}
+
+/** Returns whether the target rejected every request in plain view, while all users were served where they were. */
+function isRejectionPlain(
+  { operation: { plan }, approved_ms, committed_ms }: ApprovedMove,
+  { app, history, setup }: Scene,
+): boolean {
+  const { listener, services, steps, switches } = app.config;
+  const isIdle = services.some((service) => isWorker(service) || service.idle.desired === 0);
+  if (isIdle || listener || steps || switches?.length || setup['closed'] === 'drop' || setup['closed'] === '403')
+    return false;
+  const first = history.findLastIndex(({ at_ms }) => at_ms <= approved_ms);
+  return history
+    .slice(first)
+    .filter(({ at_ms }) => at_ms < committed_ms)
+    .every(
+      ({ failingShare, faultShares, rejectingRegions }) =>
+        failingShare === 0 && faultShares[plan.to] === 1 && rejectingRegions.includes(plan.to),
+    );
 }
 
 /** A take-out or a put-back does not answer for what breaks after it. Route 53 needs some minutes after each fault. */
