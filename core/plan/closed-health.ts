@@ -1,5 +1,5 @@
 import { known, type Observed, unknown } from '../base/observed.ts';
-import { CLOSED_BUT_ALIVE_CODE, CLOSED_CODE, formatClosed } from './closed.ts';
+import { CLOSED_BUT_ALIVE_CODE, CLOSED_CODE } from './closed.ts';
 import type { HealthAnswer } from './placement.ts';
 
 /** The states of one service's targets, as DescribeTargetHealth names them. */
@@ -44,12 +44,12 @@ export const judgeByFront = (direct: HealthAnswer, { isTurnedAway: _, ...front }
  * to. Uses the load balancer's target health.
  */
 export function judgeWithoutFront(
-  region: string,
+  closedText: string,
   direct: HealthAnswer,
   targets: Observed<HealthAnswer>,
   mayServeFront: boolean,
 ): Observed<HealthAnswer> {
   if (targets.known) return targets;
   const isAlive = direct.result !== 'silent' || mayServeFront;
-  return unknown(`${formatClosed(region)}, and ${targets.why}`, isAlive ? CLOSED_BUT_ALIVE_CODE : CLOSED_CODE);
+  return unknown(`${closedText}, and ${targets.why}`, isAlive ? CLOSED_BUT_ALIVE_CODE : CLOSED_CODE);
 }

@@ -16,6 +16,7 @@ export async function observeTargetHealth(
   timeout_ms: number,
   canReadServices: boolean,
 ): Promise<Observed<HealthAnswer>> {
+  if (app.services.length === 0) return unknown('no service has targets that could show its health');
   const options = getBestEffortOptions(app, timeout_ms);
   const readGroup = (arn: string): Promise<TargetStates> => readTargetStates(app[side], options, arn);
   const readService = async (service: ServiceConfig, arn: string): Promise<Observed<TargetStates>> => {

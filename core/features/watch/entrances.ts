@@ -1,14 +1,17 @@
+import { hasFront } from '../../aws/front.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { ENTRANCE_PLACES, type EntranceHealth, type EntrancePlace } from '../../plan/entrance-health.ts';
 import { listBalancedServicesIdleAtZero } from '../../plan/idle-services.ts';
 
 export interface EntranceAnswer {
   /**
-   * `refused`: HTTP 3xx, 401, 403 or 429, which may be meant for Muster alone. `dropped`: no connection.
+   * `refused`: a status that may be meant for Muster alone (`isEntranceRefusalStatus`). `dropped`: no connection.
    * `inconclusive`: a fence or the other region answered.
    */
   readonly kind: 'passes' | 'fails' | 'refused' | 'dropped' | 'inconclusive';
   readonly detail: string;
+  /** True if no missing writer explains the failure. */
+  readonly isRejected?: boolean;
 }
 
 export type EntranceAnswers = Readonly<Partial<Record<EntrancePlace, EntranceAnswer | undefined>>>;
@@ -61,13 +64,15 @@ function evaluatePublicFailure(
 }
 
 function evaluateStandbyFailure(
-  { kind, detail }: EntranceAnswer,
+  { kind, detail, isRejected }: EntranceAnswer,
   users: EntranceAnswer | undefined,
   hasPassed: boolean,
   app: ApplicationConfig,
 ): Evaluation | undefined {
   if (listBalancedServicesIdleAtZero(app).length > 0) return { state: 'unseen', detail: 'its service may be idle' };
-  if (kind !== 'fails' && (!hasPassed || users?.kind === kind)) return CLOSED;
-  if (app.verify.needsWriter === true) return { state: 'unseen', detail: 'it may need the writer' };
+  // Without a front, a pass at the public name shows that home admits Muster. Teams close both regions alike.
+  const shouldAdmit = hasPassed || (users?.kind === 'passes' && !hasFront(app));
+  if (kind !== 'fails' && (!shouldAdmit || users?.kind === kind)) return CLOSED;
+  if (app.verify.needsWriter === true && !isRejected) return { state: 'unseen', detail: 'it may need the writer' };
   return hasPassed || users?.kind === 'passes' ? { state: 'fails', detail } : undefined;
 }

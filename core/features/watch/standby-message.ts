@@ -14,10 +14,17 @@ declare module '../../engine/ledger.ts' {
  * Renders the message about a failing standby, or about its recovery if `objection` is undefined. It mentions no one,
  * because users are still served.
  */
-export function renderStandbyMessage(name: string, objection: string | undefined, isOut = false): Message {
+export function renderStandbyMessage(
+  name: string,
+  objection: string | undefined,
+  { isOut, isUnchecked }: { readonly isOut: boolean; readonly isUnchecked: boolean },
+): Message {
+  const recovery = isUnchecked
+    ? `*The standby of ${name} gives its usual answer again.* It cannot pass its checks while idle, so only a drill shows whether it works.`
+    : `*The standby of ${name} passes its checks again.*`;
   const text =
     objection === undefined
-      ? `*The standby of ${name} passes its checks again.*`
+      ? recovery
       : `:warning: *The standby of ${name} fails.* ${quoteText(objection, 300)}. Repair it before you ${isOut ? 'put it back' : 'promote'}. \`/dr status ${name}\` shows both regions.`;
   return { text: stripBold(text), blocks: [section(text)] };
 }

@@ -1,4 +1,9 @@
-import { isEntranceRefusalStatus } from '../../../core/aws/answer-meaning.ts';
+import {
+  doesStatusPass,
+  isEntranceRefusalStatus,
+  mayLackWriter,
+  omitRateLimited,
+} from '../../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { EntranceAnswer } from '../../../core/features/watch/entrances.ts';
 import { CONCLUSIVE_WAIT_MS, doChecksPass } from '../../../core/plan/checks.ts';
@@ -24,15 +29,17 @@ export const checkEntrance = (
   });
 
 function toAnswer({ health, replies }: HealthSample, checkCount: number): EntranceAnswer | undefined {
-  if (health.known && health.value.hasNoAddress) return { kind: 'fails', detail: health.value.detail };
+  if (health.known && health.value.hasNoAddress)
+    return { kind: 'fails', detail: health.value.detail, isRejected: true };
   if (replies.length < checkCount) return undefined;
   if (!health.known || health.value.result === 'fenced') return { kind: 'inconclusive', detail: '' };
-  // A rate limit may refuse a part of the batch. The other requests still show what users get.
-  const admitted = replies.filter(({ status = 0 }) => !isEntranceRefusalStatus(status)).map(({ answer }) => answer);
-  const failed = admitted.filter(({ result }) => result !== 'ok');
-  const { detail } = failed[0] ?? health.value;
-  if (admitted.length === 0) return { kind: 'refused', detail };
-  if (health.value.isTurnedAway) return { kind: 'dropped', detail };
+  const isRejected = health.value.isRedirect === true || !mayLackWriter(health.value);
+  if (replies.every(({ status = 0 }) => isEntranceRefusalStatus(status)))
+    return { kind: 'refused', detail: health.value.detail, isRejected };
+  const admitted = omitRateLimited(replies);
+  const failed = admitted.filter(({ status = 0 }) => !doesStatusPass(status));
+  const { detail } = failed[0]?.answer ?? health.value;
+  if (health.value.isTurnedAway) return { kind: 'dropped', detail, isRejected };
   const doesPass = doChecksPass({ ok: admitted.length - failed.length, of: admitted.length });
-  return { kind: doesPass ? 'passes' : 'fails', detail };
+  return { kind: doesPass ? 'passes' : 'fails', detail, isRejected };
 }

@@ -8,8 +8,7 @@ import { type EntranceApp, listProbedEntrances } from '../../../core/base/config
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getChecks } from '../../../core/plan/checks.ts';
 import { listBalancedServicesIdleAtZero } from '../../../core/plan/idle-services.ts';
-import { isClosedAtHome } from '../../plan/entrances-at-home.ts';
-import { sampleHealth } from '../../plan/health-requests.ts';
+import { isClosedAtHome, sampleEntranceInStandby } from '../../plan/entrances-at-home.ts';
 import { excuseMissingWriter } from './needs-writer.ts';
 
 const SAMPLE_OPTIONS = { timeout_ms: 3_000, checkCount: 3 };
@@ -20,7 +19,7 @@ export const checkEntrancesInDrill = (app: ApplicationConfig): Promise<readonly 
 
 async function checkEntrance(app: EntranceApp): Promise<DrillStepCheck> {
   const name = `health checks of ${app.traffic.record} in the standby`;
-  const { health, replies } = await sampleHealth(app, 'standby', SAMPLE_OPTIONS);
+  const { health, replies } = await sampleEntranceInStandby(app, SAMPLE_OPTIONS);
   if (!health.known) return createUnmeasuredCheck(name, health.why);
   const { ok, of } = getChecks(health.value);
   if (ok === of) return createPassedCheck(name, `${ok} of ${of}`);

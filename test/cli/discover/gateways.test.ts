@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { renderHealthUrl } from '../../../cli/discover/health-url.ts';
 import { mergeInventories } from '../../../cli/discover/inventory.ts';
 import { mayChangeDraft } from '../../../cli/discover/unread.ts';
 import { listUnmovedAndUnclaimedNotes } from '../../../cli/discover/write-unmoved.ts';
@@ -31,4 +32,36 @@ test('a denied read of API domains affects only an API whose standby was not see
   const read = { action: 'apigateway:GET', region: STANDBY, isDenied: true, errorText: '' };
   const entries = found.drafts.map((draft) => [draft.name, mayChangeDraft(read, draft, found)]);
   expect(Object.fromEntries(entries)).toEqual({ app: false, api: true });
+});
+
+const checkOf = (resource_path: string, more: object = {}): Part => [
+  'aws_route53_health_check',
+  { id: 'check', fqdn: `abc.execute-api.${HOME}.amazonaws.com`, resource_path, ...more },
+];
+const CALCULATED: Part = [
+  'aws_route53_health_check',
+  { id: 'check', type: 'CALCULATED', child_healthchecks: ['flag', 'ping', 'app'] },
+];
+
+test.each<[string, readonly Part[], string]>([
+  ['a stage', [checkOf('/prod/health')], '/health'],
+  ['no leading slash', [checkOf('v1/health')], '/health'],
+  ['the default stage', [checkOf('/api/health')], '/api/health'],
+  ['a path that begins like a stage', [checkOf('/products/health')], '/products/health'],
+  ['a custom domain', [checkOf('/v1/health', { fqdn: 'home.desk.example' })], '/v1/health'],
+  ['a reserved path', [checkOf('/prod/ping')], '/'],
+  ['an inverted result', [checkOf('/prod/flag', { invert_healthcheck: true })], '/'],
+  [
+    'children',
+    [
+      CALCULATED,
+      checkOf('/flag', { id: 'flag', invert_healthcheck: true }),
+      checkOf('/sping', { id: 'ping' }),
+      checkOf('/prod/up', { id: 'app' }),
+    ],
+    '/up',
+  ],
+])('a gateway’s health URL comes from its Route 53 check with %s', async (_, checks, path) => {
+  const { drafts } = await discover(...DOMAINS, ...checks, alias(DOMAIN, toTarget(HOME), { health_check_id: 'check' }));
+  expect(drafts.map(renderHealthUrl)).toEqual([expect.stringMatching(`https://${DOMAIN}${path}"? # CHECK`)]);
 });

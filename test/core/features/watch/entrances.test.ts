@@ -27,7 +27,8 @@ test.each([
   ['a bad release', 'passes passes, fails fails', 'fails fails'],
   ['a URL that has never passed', 'fails fails', 'unseen'],
   ['a standby that has never passed', 'passes fails', 'passes fails'],
-  ['an internal standby', 'passes dropped', 'passes unseen'],
+  ['a standby that alone drops packets', 'passes dropped', 'passes fails'],
+  ['an internal entrance', 'dropped dropped', 'unseen unseen'],
   ['a new sign-in page', 'passes passes, refused refused', 'unseen unseen'],
   ['a new allow list', 'passes passes, dropped dropped', 'unseen unseen'],
   ['an allow list after a promote', 'passes passes, dropped dropped, dropped dropped away', 'unseen unseen'],
@@ -37,6 +38,12 @@ test.each([
   ['a repair during an outage', 'passes passes, fails fails, fails passes down', 'fails passes'],
   ['a fence', 'passes passes, fails passes, inconclusive inconclusive', 'fails passes'],
 ])('%s: %s gives %s', (_, runs, states) => expect(play(runs)).toBe(states));
+
+test.each(['dropped', 'refused'])('behind a CDN, a standby that has always %s Muster does not fail', (kind) => {
+  expect(play(`passes ${kind}`, { ...app, verify: { ...app.verify, healthUrl: 'https://cdn.example.net/' } })).toBe(
+    'passes unseen',
+  );
+});
 
 test('a standby that needs the writer does not fail', () => {
   expect(play('passes fails', { ...app, verify: { ...app.verify, needsWriter: true } })).toBe('passes unseen');

@@ -21,6 +21,7 @@ test.each([
   ['needs the writer', 'healthy', 200, 503, true, 0],
   ['is closed in both regions', 'healthy', 403, 403, false, 0],
   ['is closed only in the standby', 'healthy', 200, 403, true, 1],
+  ['redirects in both regions', 'healthy', 302, 302, false, 0],
   ['fails while home is lost', 'lost', 200, 503, false, 0],
 ] as const)('judges an entrance before a move that %s', async (_, verdict, atHome, inStandby, needsWriter, count) => {
   answerWith(atHome, inStandby);
@@ -33,6 +34,7 @@ test.each([
   [200, true, 'pass'],
   [503, undefined, 'fail'],
   [503, true, 'not-measured'],
+  [302, true, 'fail'],
   [404, true, 'fail'],
   [403, true, 'fail'],
 ])(

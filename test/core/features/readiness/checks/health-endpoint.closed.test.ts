@@ -77,3 +77,11 @@ test.each([
     Array(count).fill(expect.stringMatching(/^warn: .*from a cache/)),
   );
 });
+
+test('a gateway that refuses Muster is not called a load balancer', async () => {
+  const gateway = { target: 'd-1.execute-api.us-west-2.amazonaws.com', zoneId: 'Z0API' };
+  const functions = { ...app, services: [], traffic: { ...app.traffic, home: gateway, standby: gateway } };
+  const text = JSON.stringify(await run(healthEndpointCheck, { app: functions, endpointAnswers: CLOSED }));
+  expect(text).toContain('API Gateway in us-west-2 is closed to Muster');
+  expect(text).not.toMatch(/load balancer|targetGroupArn/);
+});
