@@ -22,6 +22,7 @@ import type { KeyOwner } from '../../../simulator/aws/services/kms.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import {
   type Break,
+  BY_RECORD,
   behindApiGateway,
   checkAccount,
   EC2,
@@ -306,4 +307,17 @@ test.each<[string, Setup]>([
   expect(findings.map(({ what }) => what).filter((what) => what.includes('by itself'))).toEqual([
     expect.stringContaining(text),
   ]);
+});
+
+test.each<[object, string]>([
+  [{ mode: 'move' }, 'bad'],
+  [{ mode: 'drill' }, 'warn'],
+  [{ readiness: { leaveOut: [{ check: 'needs-home', why: 'we can wait' }] } }, 'skipped'],
+])('before a deployment with %j, doctor reports a plain record in us-east-1 as %s', async (changes, status) => {
+  const findings = await checkAccount({ config: BY_RECORD }, (context) =>
+    runDoctorChecks('shop', { ...context, app: { ...context.app, ...changes }, isBeforeDeploy: true }, [
+      getReadinessCheck('needs-home'),
+    ]),
+  );
+  expect(findings).toMatchObject([{ status }]);
 });

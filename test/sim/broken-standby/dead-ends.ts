@@ -6,7 +6,7 @@ import { PROTECTION_GAPS } from '../../../sandbox/rehearsal/scenarios/protection
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { byAccelerator } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, inShop, REPLICA, type Setup, withNames } from './account.ts';
+import { type Account, type Break, BY_RECORD, inShop, REPLICA, type Setup, withNames } from './account.ts';
 
 const setRpo =
   (home: string, standby?: string) =>
@@ -76,6 +76,7 @@ const locateHome = (GeoLocation: object): Setup => ({
 
 /** A part exists or equals home's, and still does not do its job. */
 export const DEAD_ENDS: readonly Break[] = [
+  ['needs-home', 'fail: shop.example.com, and Route 53 takes changes only in us-east-1', { config: BY_RECORD }],
   ['standby-rpo', 'fail: Aurora may pause all commits', setRpo('20', '20')],
   [
     'database-settings',
@@ -145,6 +146,11 @@ export const SOUND_SETUPS: readonly [ReadinessCheckId, string, Break[2]][] = [
     'database-settings',
     'a longer backup retention in the standby',
     ({ call }) => call('rds', 'ModifyDBCluster', { DBClusterIdentifier: 'shop-usw2', BackupRetentionPeriod: 7 }),
+  ],
+  [
+    'needs-home',
+    'a failover pair',
+    { config: inShop(({ traffic }) => ({ traffic: { ...recordTraffic(traffic), routing: 'failover' } })) },
   ],
   ['database-settings', 'an RPO at home alone', setRpo('20')],
   ['standby-rpo', 'an RPO that is off in the standby', setRpo('20', '-1')],

@@ -1,0 +1,62 @@
+import { listRecordNames } from '../../aws/alias.ts';
+import { filterRecordSetsByName } from '../../aws/record-sets.ts';
+import { splitAppByEntrance } from '../../base/config/entrances.ts';
+import { servesBoth } from '../../base/config/serves.ts';
+import { mayMove } from '../../base/mode.ts';
+import { type CheckContext, type CheckOutcome, PASS, type ReadinessCheck, skip } from '../../checks/check.ts';
+import { checkEachEntrance } from '../../checks/run.ts';
+import { getTrafficRules, needsTrafficApiIn } from '../kinds.ts';
+import { readTrafficRecords } from '../read-records.ts';
+
+const ID = 'needs-home';
+const MAX_LISTED_NAMES = 3;
+
+export const needsHomeCheck: ReadinessCheck = {
+  id: ID,
+  title: 'Whether users can move while home is lost',
+  why: 'If Route 53’s API is lost with home, users stay there: for about 60 minutes with accelerated recovery, or else until it returns.',
+  place: { side: 'home' },
+  run: async (context) => {
+    const { home, traffic } = context.app;
+    if (traffic.strategy !== 'record' || !needsTrafficApiIn(home, traffic)) return [PASS];
+    const stuckNames = new Set<string>();
+    let isRoutedHome = false;
+    const failedReads = await checkEachEntrance(context, async ({ app, read, entranceKey }) => {
+      const rules = getTrafficRules(app.traffic);
+      const allSets = await readTrafficRecords(read, app, entranceKey);
+      for (const name of listRecordNames(app.traffic)) {
+        const sets = filterRecordSetsByName(name, allSets);
+        if (!rules.isRoutedHome?.(sets)) continue;
+        isRoutedHome = true;
+        if (!rules.canFailOverWhenHomeStops(sets)) stuckNames.add(name);
+      }
+      return [];
+    });
+    if (stuckNames.size > 0) return [...failedReads, reportStuckNames(context, stuckNames)];
+    // An earlier finding stays while a zone is unread, and after a promote, because the failback restores the same sets.
+    return [...failedReads, isRoutedHome && failedReads.length === 0 ? PASS : skip(ID)];
+  },
+};
+
+/** Returns one finding for all entrances, because they share the strategy. */
+function reportStuckNames({ app, isAudit, isDiscovered }: CheckContext, stuckNames: ReadonlySet<string>): CheckOutcome {
+  const stuck = splitAppByEntrance(app).flatMap(({ traffic }) =>
+    listRecordNames(traffic).flatMap((name) => (stuckNames.has(name) ? { name, entrance: traffic.record } : [])),
+  );
+  const names = stuck.slice(0, MAX_LISTED_NAMES).map(({ name }) => name);
+  const rest = stuck.length > names.length ? ` and ${stuck.length - names.length} more` : '';
+  const repair = servesBoth(app)
+    ? 'give home’s record sets a health check'
+    : 'use the strategy stop (docs/start/traffic.md)';
+  const fix = isDiscovered ? repair : `${repair}. To accept the wait, name ${ID} in readiness.leaveOut`;
+  // `adopt-record` refuses a lower mode, and a month of NOT READY would hide other faults.
+  const isDue = mayMove(app) || isAudit === true;
+  const partName = stuck[0]?.entrance ?? app.traffic.record;
+  return {
+    verdict: isDue ? 'fail' : 'warn',
+    id: ID,
+    what: `users move by a change of ${names.join(', ')}${rest}, and Route 53 takes changes only in ${app.home}`,
+    fix: isDue || servesBoth(app) ? fix : `when you write mode: move, ${fix}`,
+    ...(partName !== app.traffic.record && { place: { partName } }),
+  };
+}
