@@ -2,12 +2,12 @@ import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { SELF_TEST } from '../../core/base/kinds.ts';
 import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { getDeployedNames, listDeployedFunctions } from '../doctor/deployment-target.ts';
-import { readSecret, SLACK_SECRET_KINDS } from '../doctor/secret.ts';
+import { getDeployedNames } from '../doctor/deployment-target.ts';
 import { evaluateSelfTests, loadRecentSelfTests } from '../doctor/self-test.ts';
 import { checkChannels, needsChannelInvitation } from '../doctor/slack.ts';
 import type { SlackCall } from '../doctor/slack-api.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
+import { readLastChangedAt_ms } from './last-change.ts';
 
 const POLL_INTERVAL_MS = 3_000;
 const INVITATION_TIMEOUT_MINUTES = 10;
@@ -60,13 +60,4 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   if (testEnd?.outcome === 'succeeded') return;
   const fix = 'fix what npx --no-install muster doctor finds, or wait 30 seconds if a secret is new';
   throw new SetupError(`the self-test failed (${testEnd?.why}): ${fix}, ${RUN_AGAIN_HINT}`);
-}
-
-async function readLastChangedAt_ms({ target }: SetupContext): Promise<number> {
-  const functions = await listDeployedFunctions(target.region, target.prefix);
-  const secrets = await Promise.all(SLACK_SECRET_KINDS.map((secret) => readSecret(target, secret)));
-  return Math.max(
-    ...functions.map(({ LastModified = '' }) => Date.parse(LastModified)),
-    ...secrets.map(({ CreatedDate }) => Number(CreatedDate)),
-  );
 }

@@ -9,6 +9,7 @@ import { setupCommand } from '../../cli/setup/setup.ts';
 import { getSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { LiveClock } from '../../sandbox/ports/clock.ts';
 import { slackPort } from '../../sandbox/ports/forward.ts';
+import { turnSchedule } from '../../sandbox/world/schedules.ts';
 import { createWorld } from '../../sandbox/world/world.ts';
 import { openPort } from '../../simulator/aws/port.ts';
 import { ROOT } from '../contract/sources.ts';
@@ -38,11 +39,15 @@ export async function openSetupWorld(change = (text: string): string => text) {
   const clock = new LiveClock(Date.now() - 60_000, SPEED);
   const timers = vi.spyOn(clock, 'after');
   const world = createWorld({ config, artifacts, clock, seed: 'setup' });
+  // The clock shows the time of day, so the hourly run could otherwise stand in for setup's.
+  await turnSchedule(world, 'readiness', 'DISABLED');
   await clock.goLive(Date.now());
   const stack = {
     isThere: true,
     isAccountNew: false,
     status: 0,
+    /** If set, Lambda answers setup's call of `readiness` with this status, and runs nothing. */
+    readinessAnswer: undefined as 202 | 403 | undefined,
     runs: [] as { args: string; env: Record<string, string> }[],
   };
   const reply = (text: string) => ({ status: 200, headers: {}, body: new TextEncoder().encode(text) });
@@ -53,6 +58,10 @@ export async function openSetupWorld(change = (text: string): string => text) {
       if (!stack.isThere && /\/functions\/?$/.test(request.url.pathname)) return reply('{"Functions":[]}');
       if (stack.isAccountNew && request.url.pathname.includes('/account-settings'))
         return reply('{"AccountLimit":{"ConcurrentExecutions":10,"UnreservedConcurrentExecutions":10}}');
+      if (stack.readinessAnswer && request.url.pathname.endsWith('/muster-readiness/invocations'))
+        return stack.readinessAnswer === 202
+          ? { ...reply(''), status: 202 }
+          : { ...reply('{}'), status: 403, headers: { 'x-amzn-errortype': 'AccessDeniedException' } };
       if (request.url.pathname !== '/cdk') return world.endpoint.handle(request, caller);
       const run = JSON.parse(new TextDecoder().decode(request.body));
       stack.runs.push(run);

@@ -74,6 +74,7 @@ async function setUp({ slack }: World): Promise<void> {
   const output = await runCommand(`muster setup --yes --channel ${CHANNEL_NAME}`, secrets);
   checkReport(output);
   assert.match(output, /do: .*muster adopt-record shop/, 'The report does not advise the strategy stop.');
+  assert.match(output, /minutes for the readiness checks\.\n+(?!\n|Warning)/, 'The readiness checks have not run.');
   slack.requestUrl = parseRequestUrl(output);
   // A second run must find nothing to deploy.
   checkReport(await runCommand('muster setup --yes'));

@@ -1,0 +1,55 @@
+import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
+import { formatLogCommand } from '../../core/base/printed-commands.ts';
+import type { Ledger } from '../../lambdas/engine/ledger.ts';
+import { READINESS_RUNS_KEY } from '../../lambdas/engine/readiness-history.ts';
+import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
+import { getDeployedNames } from '../doctor/deployment-target.ts';
+import { warn } from '../doctor/finding.ts';
+import { openLedger } from '../doctor/self-test.ts';
+import { printFindings, RUN_AGAIN_HINT, type SetupContext } from './context.ts';
+import { readLastChangedAt_ms } from './last-change.ts';
+
+const POLL_INTERVAL_MS = 3_000;
+/** A large fleet may take longer. Its run then ends after setup. */
+const TIMEOUT_MINUTES = 5;
+
+/**
+ * Runs the hourly checks, unless they have run since the last change of a function or secret. Never rejects, because
+ * the deployment is complete, and the schedule repeats them.
+ */
+export async function tryRunReadiness(context: SetupContext): Promise<void> {
+  const { target, timer } = context;
+  const names = getDeployedNames(target.prefix);
+  const FunctionName = names.getFunctionName('readiness');
+  const means = 'the status may lack their result for up to an hour';
+  const printWarning = (what: string, todo: string): void => printFindings([warn('readiness', { what, means, todo })]);
+  try {
+    const ledger = openLedger(target.region, names.table);
+    const changedAt_ms = await readLastChangedAt_ms(context);
+    if (await hasRunSince(ledger, changedAt_ms)) return;
+    await new LambdaClient(createCliClientConfig(target.region)).send(
+      new InvokeCommand({ FunctionName, InvocationType: 'Event' }),
+    );
+    console.log(`\nWaiting up to ${TIMEOUT_MINUTES} minutes for the readiness checks.`);
+    for (const deadline_ms = timer.now_ms() + TIMEOUT_MINUTES * 60_000; timer.now_ms() < deadline_ms; ) {
+      await timer.sleep(POLL_INTERVAL_MS);
+      if (await hasRunSince(ledger, changedAt_ms)) return;
+    }
+    printWarning(
+      `the readiness checks did not end within ${TIMEOUT_MINUTES} minutes`,
+      `wait if you have many applications, or if an operation is running. Otherwise read ${formatLogCommand(target.region, `/aws/lambda/${FunctionName}`)}`,
+    );
+  } catch (error) {
+    const { isDenied, text } = describeAwsError(error);
+    printWarning(
+      `setup could not run the readiness checks (${text})`,
+      `wait for the hourly run, or ${isDenied ? `allow lambda:InvokeFunction on ${FunctionName} to your identity` : 'fix that'}, ${RUN_AGAIN_HINT}`,
+    );
+  }
+}
+
+/** Judges by the run's start, because a run that overlaps a deployment has checked the earlier muster.yaml. */
+async function hasRunSince(ledger: Ledger, since_ms: number): Promise<boolean> {
+  const event = (await ledger.readNewest(ledger.ready(READINESS_RUNS_KEY), 1))[0]?.event;
+  return event?.type === 'readiness-looked' && Date.parse(event.at) - event.data.took_s * 1000 > since_ms;
+}
