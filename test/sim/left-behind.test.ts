@@ -69,6 +69,10 @@ async function deploy(edit = (text: string): string => text) {
 
 test('one approval moves two databases out of a lost region, and each view names what stays', async () => {
   const { world, ask, awaitPost, checkReadiness, move, pass, setDatabases } = await deploy();
+  for (const view of [await ask('readiness store'), await awaitPost(/api\.example\.org leads to/)]) {
+    expect(view).toContain('names the database notes');
+    expect(view).not.toContain('names the database ledger');
+  }
   expect(await ask('readiness store')).toMatch(/NOT READY.*api\.example\.org leads to/is);
   world.lose(HOME);
   await pass(60);

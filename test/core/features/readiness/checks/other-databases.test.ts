@@ -1,8 +1,12 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { runChecks as runAuditChecks } from '../../../../../cli/audit/checks.ts';
+import { runReadinessChecks as runDoctorChecks } from '../../../../../cli/doctor/checks.ts';
 import type { ApplicationConfig } from '../../../../../core/base/config/schema.ts';
 import { ReadError } from '../../../../../core/checks/check.ts';
 import { runCheck } from '../../../../../core/checks/run.ts';
+import { EMPTY_READINESS, listStandbyFindings } from '../../../../../core/engine/readiness.ts';
 import { otherDatabasesCheck } from '../../../../../core/features/readiness/checks/other-databases.ts';
+import { applyCheckResults } from '../../../../../core/features/readiness/ready.ts';
 import { fileOf, TILL } from '../../../../sim/small-file.ts';
 import { HEALTHY } from '../healthy.ts';
 import { answering, gone, NOW } from '../world.ts';
@@ -17,8 +21,8 @@ const INSTANCES: Readonly<Record<string, object>> = {
   copy: { ReadReplicaSourceDBInstanceIdentifier: 'arn:aws:rds:eu-west-1:111122223333:db:till-a' },
 };
 
-/** Checks one application of a fleet in which every task has the variable DB. */
-function check(value: string, fleet: Record<string, ApplicationConfig> = { till: toApp() }, appName = 'till') {
+/** Returns the context for one application of a fleet in which every task has the variable DB. */
+function createContext(value: string, fleet: Record<string, ApplicationConfig> = { till: toApp() }, appName = 'till') {
   const read = answering({
     'ecs:DescribeServices': HEALTHY['ecs:DescribeServices'] ?? {},
     'ecs:DescribeTaskDefinition': {
@@ -41,8 +45,9 @@ function check(value: string, fleet: Record<string, ApplicationConfig> = { till:
       ],
     }),
   });
-  return runCheck(otherDatabasesCheck, { appName, app: fleet[appName] as ApplicationConfig, fleet, read, now: NOW });
+  return { appName, app: fleet[appName] as ApplicationConfig, fleet, read, now: NOW };
 }
+const check = (...input: Parameters<typeof createContext>) => runCheck(otherDatabasesCheck, createContext(...input));
 const listLeft = async (...input: Parameters<typeof check>) =>
   (await check(...input)).flatMap((one) => (one.verdict === 'pass' ? [] : [one.leftBehind ?? one.what]));
 
@@ -97,4 +102,39 @@ test('the owner and the user of a database each name the other, within one accou
   expect(await listLeft(value, fleet)).toEqual([{ part: 'application', name: 'admin', isOwner: false }]);
   expect(await listLeft(value, fleet, 'admin')).toEqual([{ part: 'application', name: 'till', isOwner: true }]);
   expect(await listLeft(value, fleet, 'far')).toEqual([{ part: 'database', name: 'till-b' }]);
+});
+
+describe.each(['till', 'admin'])('%s, of two applications that share a database', (appName) => {
+  const ARMED = { armed: { veto_s: 60, maxLoss_s: 300 } };
+  const REPLICA = { database: { kind: 'rds-replica', home: 'till-a', standby: 'till-b' } };
+  const share = ({ till = {}, admin = {}, waveMates = ['till', 'admin'] }) => {
+    const fleet = { till: { ...toApp(), ...till }, admin: { ...toApp({ database: 'none' }), ...admin } };
+    return { ...createContext(`till-b.cluster-${END}`, fleet, appName), waveMates };
+  };
+
+  test.each([{}, { mode: 'observe' }])('in one wave with %j, no view warns, and the link is recorded', async (both) => {
+    const context = share({ till: both, admin: both });
+    const outcomes = await runCheck(otherDatabasesCheck, context);
+    const state = applyCheckResults(EMPTY_READINESS, new Map([['other-databases', outcomes]]), NOW, NOW);
+    expect(state).toMatchObject({ passed: ['other-databases'], findings: [{ leftBehind: { part: 'application' } }] });
+    expect(listStandbyFindings(state)).toEqual([]);
+    expect(await runDoctorChecks('', context, [otherDatabasesCheck])).toMatchObject([{ status: 'ok' }]);
+    const audit = await runAuditChecks(context, { skippedChecks: [] });
+    expect(audit.passed).toContain('other-databases');
+    expect(audit.problems.map(({ check }) => check)).not.toContain('other-databases');
+  });
+
+  test.each([
+    [{ waveMates: [] }, 'in one wave of a group'],
+    [{ till: REPLICA }, 'one fence must stop all writers'],
+    [{ till: REPLICA, waveMates: [] }, 'one fence must stop all writers'],
+    [{ till: ARMED }, 'arm neither'],
+    [{ admin: ARMED }, 'arm neither'],
+    [{ till: { mode: 'drill' } }, 'the same mode'],
+    [{ admin: { mode: 'observe' } }, 'the same mode'],
+  ])('with %j, the warning stays and says "%s"', async (changes, fix) => {
+    expect(await runDoctorChecks('', share(changes), [otherDatabasesCheck])).toContainEqual(
+      expect.objectContaining({ status: 'warn', todo: expect.stringContaining(fix) }),
+    );
+  });
 });
