@@ -16,6 +16,8 @@ export interface DoctorFinding {
   /** The consequence for a promote. Missing if all is in order. */
   readonly means?: string;
   readonly todo?: string;
+  /** On a warning: the application that lacks the proof for "ready". */
+  readonly unproven?: string;
 }
 
 export interface DoctorProblem {

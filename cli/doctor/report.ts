@@ -2,6 +2,7 @@ import { findVerdict } from '../../core/base/verdicts.ts';
 import { capitalize } from '../../core/engine/format/text.ts';
 import { ANSWER_LABELS } from '../../core/engine/verdict/format.ts';
 import { joinVerdict, type Verdict } from '../../core/engine/verdict/reasons.ts';
+import { formatNameList } from '../discover/yaml.ts';
 import type { DoctorFinding, FindingStatus } from './finding.ts';
 
 export interface DoctorReport {
@@ -38,8 +39,24 @@ export function createDoctorReport(
   ]);
   const [worst] = verdict.reasons;
   // The fix follows a colon instead of starting a sentence, because it may begin with a lower-case command.
-  const next = worst === undefined ? nextActionIfReady : `${worst.what}. What to do: ${worst.fix}`;
+  const next =
+    worst === undefined
+      ? `${formatProofAdvice(findings)}${nextActionIfReady}`
+      : `${worst.what}. What to do: ${worst.fix}`;
   return { ready: verdict.answer === 'ready', verdict, next, findings };
+}
+
+function formatProofAdvice(findings: readonly DoctorFinding[]): string {
+  const first = findings.find(({ unproven }) => unproven !== undefined);
+  return first === undefined ? '' : `for ${first.unproven}, ${first.what}: ${first.todo}. Then `;
+}
+
+/** Missing proof keeps the exit status 0, so the last line must not hide it. */
+function formatResult({ answer }: Verdict, findings: readonly DoctorFinding[]): string {
+  const label = ANSWER_LABELS[answer].toUpperCase();
+  const names = [...new Set(findings.flatMap(({ unproven }) => unproven ?? []))];
+  if (answer !== 'ready' || names.length === 0) return label;
+  return `${label}, EXCEPT for ${formatNameList(names)}, which ${names.length === 1 ? 'is' : 'are'} not known to be ready`;
 }
 
 export function formatDoctorReport({ verdict, next, findings }: DoctorReport): string {
@@ -54,7 +71,7 @@ export function formatDoctorReport({ verdict, next, findings }: DoctorReport): s
   const skippedText = countFindings('skipped') === 0 ? '' : `  ${countFindings('skipped')} - (skipped)`;
   const countsLine = `${countFindings('ok')} ✓  ${countFindings('warn')} !  ${countFindings('bad')} ✗  ${countFindings('unknown')} ? (could not be checked)${skippedText}`;
   const notCheckedLines = verdict.notChecked.length === 0 ? [] : [`Not checked: ${verdict.notChecked.join('; ')}.`];
-  return [...lines, '', ...notCheckedLines, countsLine, `${ANSWER_LABELS[verdict.answer].toUpperCase()}. Next: ${next}`]
+  return [...lines, '', ...notCheckedLines, countsLine, `${formatResult(verdict, findings)}. Next: ${next}`]
     .join('\n')
     .trimStart();
 }

@@ -2,8 +2,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runDoctor } from '../../../cli/doctor/doctor.ts';
+import { formatDoctorReport } from '../../../cli/doctor/report.ts';
 import { openLedger } from '../../../cli/doctor/self-test.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
+import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import type { DrillResults } from '../../../core/engine/standby-evidence.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
 import { placementOf, STANDBY } from '../../core/placements.ts';
 import { type CliWorld, openCliWorld } from '../world.ts';
@@ -26,12 +29,20 @@ test('doctor checks the applications of a draft muster.yaml that has no Slack id
   expect(verdict.reasons.map(({ what }) => what)).toEqual(
     ['slack.team_id', 'slack.app_id', 'slack.channel', 'people'].map((key) => expect.stringContaining(key)),
   );
-  expect(verdict.notChecked.join()).toContain('the health endpoint');
+  expect(verdict.notChecked.join()).toMatch(/the results of drills.*the health endpoint/);
 });
+
+const openOwnLedger = () => openLedger(STANDBY, 'muster-ledger', 'alias/muster-ledger');
+
+/** `ready` decides the exit status. */
+async function readResult({ isBeforeDeploy = false } = {}) {
+  const report = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster', isBeforeDeploy);
+  return [report.ready, formatDoctorReport(report).split('\n').at(-1)];
+}
 
 test('doctor reports that monitoring saw the standby’s health endpoint fail', async () => {
   const placement = { ...placementOf({ standby: 'failing' }), at: new Date().toISOString() };
-  await recordPlacement(openLedger(STANDBY, 'muster-ledger', 'alias/muster-ledger'), 'shop', placement);
+  await recordPlacement(openOwnLedger(), 'shop', placement);
   const { findings } = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster');
   expect(findings.filter(({ area, status }) => area.startsWith('application') && status === 'unknown')).toEqual([
     expect.objectContaining({
@@ -40,4 +51,33 @@ test('doctor reports that monitoring saw the standby’s health endpoint fail', 
       todo: expect.stringContaining('verify.needsWriter'),
     }),
   ]);
+});
+
+function recordHourlyRun(application: string, failures: DrillResults['failures'] = []) {
+  const ledger = openOwnLedger();
+  const state = { ...EMPTY_READINESS, passed: ['ttl' as const], drills: { throughSeq: 0, failures } };
+  return ledger.append(ledger.ready(application), () => ({
+    type: 'readiness-changed',
+    by: 'muster:readiness',
+    data: { state },
+  }));
+}
+
+test('doctor passes without an hourly run or proof, and its last line names the applications', async () => {
+  await recordPlacement(openOwnLedger(), 'shop', { ...placementOf({}), at: new Date().toISOString() });
+  expect(await readResult()).toEqual([
+    true,
+    expect.stringMatching(/^READY, EXCEPT for shop, blog, .* Next: for shop, the hourly checks have not run yet/),
+  ]);
+  await Promise.all([recordHourlyRun('shop'), recordHourlyRun('blog')]);
+  expect(await readResult()).toEqual([
+    true,
+    expect.stringMatching(/^READY, EXCEPT for blog, which is not known to be ready\. Next: for blog, /),
+  ]);
+});
+
+test('a failed drill fails doctor, but not before a deployment, which may be the repair', async () => {
+  await recordHourlyRun('shop', [{ step: 'smoke-tests', name: 'cart', what: 'cart failed in the drill' }]);
+  expect(await readResult()).toEqual([false, expect.stringMatching(/^NOT READY\. Next: cart failed/)]);
+  expect(await readResult({ isBeforeDeploy: true })).toEqual([true, expect.stringMatching(/^READY\. /)]);
 });
