@@ -49,7 +49,9 @@ const NO_RECORD = 'no public DNS record of its load balancer was seen';
 test('a sound application has no gap, and its guesses name no key', () => {
   const { gaps, assumed } = buildSubject({});
   expect(gaps).toEqual([]);
-  expect(assumed).toContain('its health endpoint is https://shop.example.com/ (no health check path was seen)');
+  expect(assumed).toContain(
+    'its health endpoint is https://shop.example.com/ (no health check path was seen; the host must be the one that users open)',
+  );
 });
 
 test.each<[string, Change]>([

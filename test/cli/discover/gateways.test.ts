@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { toDiscoveredSubject } from '../../../cli/audit/sources.ts';
 import { renderHealthUrl } from '../../../cli/discover/health-url.ts';
 import { mergeInventories } from '../../../cli/discover/inventory.ts';
 import { mayChangeDraft } from '../../../cli/discover/unread.ts';
@@ -64,4 +65,24 @@ test.each<[string, readonly Part[], string]>([
 ])('a gateway’s health URL comes from its Route 53 check with %s', async (_, checks, path) => {
   const { drafts } = await discover(...DOMAINS, ...checks, alias(DOMAIN, toTarget(HOME), { health_check_id: 'check' }));
   expect(drafts.map(renderHealthUrl)).toEqual([expect.stringMatching(`https://${DOMAIN}${path}"? # CHECK`)]);
+});
+
+test('with a delegated subzone, the health endpoint has the API’s custom domain', async () => {
+  const { drafts } = await discover(...DOMAINS, alias('api.dr.desk.example', toTarget(HOME)));
+  expect(drafts.map(renderHealthUrl)).toEqual([expect.stringContaining(`healthUrl: https://${DOMAIN}/`)]);
+});
+
+test('an audit names the tables without a replica under an API, as unknown', async () => {
+  const toTable = (name: string, replica: readonly object[]): Part => [
+    'aws_dynamodb_table',
+    { region: HOME, name, replica },
+  ];
+  const tables = [toTable('carts', [{ region_name: STANDBY }]), toTable('notes', [])];
+  const found = await discover(...DOMAINS, alias(DOMAIN, toTarget(HOME)), ...tables);
+  expect(found.drafts.flatMap((draft) => toDiscoveredSubject(draft, found).gaps)).toContainEqual(
+    expect.objectContaining({
+      verdict: 'unknown',
+      what: `it may use tables that have no replica in ${STANDBY}: notes`,
+    }),
+  );
 });

@@ -223,7 +223,7 @@ test.each([
       ['view', 'admin'].map((name) => ({ record: `${name}.other.example`, standby: { target: host(STANDBY, name) } })),
     );
     expect(text).toMatch(/CHECK: .*they run in the ECS cluster all/);
-    expect(open.join()).toContain('zoneRole');
+    expect(open.join()).toContain('If another account or provider has it, see docs/guides/names.md');
     expect((await write(parts, ['view'])).apps.use.services).toHaveLength(3);
   },
 );
