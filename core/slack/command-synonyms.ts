@@ -1,5 +1,6 @@
 import { normalizeTypedName } from '../base/name-matching.ts';
 import { findNearestWord } from '../base/nearest.ts';
+import { type Refusal, refuse } from '../base/refusals.ts';
 
 /**
  * Other tools' names for Muster's commands, without spaces and hyphens. A synonym only produces a suggestion, and never
@@ -52,4 +53,13 @@ export function suggestCommands(
     suggestions: bySpelling.get(spelling) ?? [],
     words: spelling === 'unmute' ? [...application, 'off'] : [],
   };
+}
+
+/** Refuses a command that begins with the name of an application or a group, such as `/dr shop status`. */
+export function refuseLeadingName(commands: readonly string[], name: string, words: readonly string[]): Refusal {
+  const { suggestions, words: endWords } = suggestCommands(commands, words);
+  const choices = (words.length > 0 && suggestions.length > 0 ? suggestions : ['status']).map(
+    (command) => `\`/dr ${command === 'help' ? command : [command, name, ...endWords.slice(-1)].join(' ')}\``,
+  );
+  return refuse('unknown-command', { word: name, nearest: ` Did you mean ${choices.join(' or ')}?` });
 }
