@@ -58,6 +58,11 @@ describe('authorisation of commands', () => {
     expect(told.all).not.toMatch(/us-east-1|us-west-2|writer/);
   });
 
+  test('/dr shop status confirms the name only to a listed person', async () => {
+    expect((await typed(stage, ANA, '/dr shop status')).all).toContain('/dr status shop');
+    expect((await typed(stage, 'U0GUEST', '/dr shop status')).all).toMatch(/is not a command(?!.*status shop)/s);
+  });
+
   test.each(['hang', '503', 'ratelimited'] as const)(
     '/dr promote is refused if Slack’s lookup of the requester fails (%s)',
     async (mode) => {

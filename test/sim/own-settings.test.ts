@@ -7,6 +7,7 @@ import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import { rehearseCommand } from '../../cli/rehearse.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
+import { withoutModes } from '../../sandbox/world/modes.ts';
 import { rehearsed } from './rehearsed.ts';
 import { fileOf, TILL } from './small-file.ts';
 
@@ -137,8 +138,20 @@ describe('settings that prevent a simulated move', () => {
   const inUsEast1 = { ...TILL, home: 'us-east-1', standby: 'us-west-2', traffic, services };
   const none = { min: 0, desired: 0, max: 4 };
 
+  test('the keys that the advice for `stop` names make a valid file, and `pending` is proposed', () => {
+    const stop = { ...traffic, strategy: 'stop', flag: { bucket: 'till-flag', key: 'active' }, recordsInStack: false };
+    expect(() => fileOf({ ...inUsEast1, traffic: stop })).toThrow(/healthCheckId.*pending/);
+    expect(() => fileOf({ ...inUsEast1, traffic: { ...stop, healthCheckId: 'pending' } })).not.toThrow();
+  });
+
   test.each([
-    ['traffic.strategy', 'home-region-lost', inUsEast1, "Write 'stop'"],
+    ['traffic.strategy', 'home-region-lost', inUsEast1, 'healthCheckId: pending and recordsInStack: false'],
+    [
+      'traffic.strategy',
+      'home-region-lost',
+      { ...TILL, mode: 'observe', traffic: { ...TILL.traffic, zoneRole: 'arn:aws:iam::444455556666:role/read-zone' } },
+      'Muster changes no record in the account of a zoneRole',
+    ],
     [
       'traffic.strategy',
       'home-region-lost',
@@ -168,7 +181,7 @@ describe('settings that prevent a simulated move', () => {
       'Write an address below till.example.com',
     ],
   ])('a failed simulation names the setting %s as the cause', async (key, scenario, till, says) => {
-    const { result } = await play(fileOf(till), scenario);
+    const { result } = await play(withoutModes(fileOf(till)), scenario);
     expect(result.outcome).toBe('failed');
     expect(result.prevented).toEqual([{ key: `applications.till.${key}`, says: expect.stringContaining(says) }]);
   });
