@@ -1,11 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runDoctor } from '../../../cli/doctor/doctor.ts';
+import { runDoctor, toDeploymentTarget } from '../../../cli/doctor/doctor.ts';
 import { formatDoctorReport } from '../../../cli/doctor/report.ts';
 import { openLedger } from '../../../cli/doctor/self-test.ts';
+import { judgeApplications } from '../../../cli/doctor/verdicts.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import { EMPTY_READINESS, type ReadinessFinding } from '../../../core/engine/readiness.ts';
 import type { DrillResults } from '../../../core/engine/standby-evidence.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
 import { placementOf, STANDBY } from '../../core/placements.ts';
@@ -53,9 +54,13 @@ test('doctor reports that monitoring saw the standby’s health endpoint fail', 
   ]);
 });
 
-function recordHourlyRun(application: string, failures: DrillResults['failures'] = []) {
+function recordHourlyRun(
+  application: string,
+  failures: DrillResults['failures'] = [],
+  findings: readonly ReadinessFinding[] = [],
+) {
   const ledger = openOwnLedger();
-  const state = { ...EMPTY_READINESS, passed: ['ttl' as const], drills: { throughSeq: 0, failures } };
+  const state = { ...EMPTY_READINESS, passed: ['ttl' as const], findings, drills: { throughSeq: 0, failures } };
   return ledger.append(ledger.ready(application), () => ({
     type: 'readiness-changed',
     by: 'muster:readiness',
@@ -80,4 +85,22 @@ test('a failed drill fails doctor, but not before a deployment, which may be the
   await recordHourlyRun('shop', [{ step: 'smoke-tests', name: 'cart', what: 'cart failed in the drill' }]);
   expect(await readResult()).toEqual([false, expect.stringMatching(/^NOT READY\. Next: cart failed/)]);
   expect(await readResult({ isBeforeDeploy: true })).toEqual([true, expect.stringMatching(/^READY\. /)]);
+});
+
+test('after the change to `stop`, doctor keeps only the recorded findings that it cannot check itself', async () => {
+  const ids = ['needs-home', 'ttl', 'flag-bucket'] as const;
+  await recordHourlyRun(
+    'shop',
+    [],
+    ids.map((id) => ({
+      id,
+      verdict: 'fail',
+      checks: [id],
+      what: id,
+      fix: 'repair it',
+      since: new Date().toISOString(),
+    })),
+  );
+  const { findings } = await judgeApplications(cli.config, toDeploymentTarget(cli.config, 'muster'));
+  expect(findings.flatMap(({ status, what }) => (status === 'bad' ? what : []))).toEqual(['flag-bucket']);
 });
