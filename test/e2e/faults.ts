@@ -12,6 +12,8 @@ export interface AwsCall {
 export interface Faults {
   /** The region whose APIs and load balancer answer nothing. */
   lost: Region | undefined;
+  /** The region whose function crashes, behind a gateway that works. */
+  crashing: Region | undefined;
   /** The share of requests that home's load balancer accepts and never answers. */
   hangingShareAtHome: number;
   /** Replication delivers nothing, not even what is on its way. */
@@ -27,6 +29,7 @@ export interface Faults {
 
 export const createFaults = (): Faults => ({
   lost: undefined,
+  crashing: undefined,
   hangingShareAtHome: 0,
   isReplicationCut: false,
   delay_ms: () => 0,

@@ -3,44 +3,83 @@ import { checkDowntime, DOWNTIME_LABEL, measureDowntime } from './claims.ts';
 import { waitForOrder } from './moves.ts';
 import { readText } from './parts/blocks.ts';
 import { readWriteTimes_ms } from './parts/gateway.ts';
-import { operate, printExcerpt, readAnswer } from './people.ts';
+import { operate, operateUntilPause, printExcerpt, readAnswer, readPlan } from './people.ts';
 import { HOME, REGIONS, type Region, STANDBY } from './shop.ts';
 import { narrate, waitFor } from './support.ts';
 import type { BaseWorld } from './world.ts';
 
-/** The application behind API Gateway leaves a lost home, returns, and passes a drill. */
+/** The application behind API Gateway waits for its standby's repair. Later it leaves a lost home, returns, and passes a drill. */
 export async function moveBehindGateways(world: BaseWorld): Promise<void> {
+  await checkStatus(world, HOME);
+  await promoteIntoCrashingStandby(world);
+  // Without the region header, only reverse DNS shows where users are.
+  await world.upgrade();
   await checkStatus(world, HOME);
   await promoteOutOfLostHome(world);
   await checkStatus(world, STANDBY);
   world.faults.lost = undefined;
   narrate(`${HOME} is back`);
-  const { root } = await operate(world, { command: 'failback shop', isForced: false });
-  await waitForOrder(world, HOME);
-  await waitFor('the result in Slack', () => /DONE/.test(readText(root)));
-  printExcerpt(root);
-  await checkStatus(world, HOME);
+  await movePlanned(world, HOME);
   for (const region of REGIONS) await checkTable(world, region);
   await drillStandby(world);
 }
 
-async function checkStatus(world: BaseWorld, region: Region): Promise<void> {
-  const expected = new RegExp(`(shop serves users from|Users are sent to) ${region}`);
+async function movePlanned(world: BaseWorld, to: Region): Promise<void> {
+  const { root } = await operate(world, { command: to === HOME ? 'failback shop' : 'promote shop', isForced: false });
+  await waitForOrder(world, to);
+  await waitFor('the result in Slack', () => /DONE/.test(readText(root)));
+  printExcerpt(root);
+  await checkStatus(world, to);
+}
+
+/** The standby's function crashes between the request and its approval. After the repair, users move there and back. */
+async function promoteIntoCrashingStandby(world: BaseWorld): Promise<void> {
+  const { faults, ledger, orders, requester } = world;
+  const first = await waitForOrder(world, HOME);
+  await waitFor('the watch to see the standby pass', () =>
+    ledger.list('shop', 'placement-observed').some(({ passedWhilePassive }) => passedWhilePassive?.includes(STANDBY)),
+  );
+  const { operation, pause } = await operateUntilPause(
+    world,
+    { command: 'promote shop', isForced: false },
+    async () => {
+      faults.crashing = STANDBY;
+      narrate(`The function in ${STANDBY} crashes`);
+    },
+  );
+  assert.match(pause.why, /fails in us-west-2: 0 of 10 checks pass \(HTTP 502\)/);
+  await requester.type('abort shop the standby fails');
+  const { outcome } = await waitFor('the abort', () => ledger.list(operation, 'operation-ended')[0]);
+  assert.equal(outcome, 'aborted');
+  await checkStatus(world, HOME, /NOT ready.*HTTP 502/s);
+  assert.match((await readPlan(world, 'promote shop')).facts.stay ?? '', /HTTP 502/);
+  const elsewhere = orders.filter(({ id, region }) => id >= first.id && region !== HOME);
+  assert.deepEqual(elsewhere, [], 'Home should have confirmed every order.');
+
+  faults.crashing = undefined;
+  narrate(`The function in ${STANDBY} is repaired`);
+  await movePlanned(world, STANDBY);
+  await movePlanned(world, HOME);
+}
+
+async function checkStatus(world: BaseWorld, region: Region, ...findings: readonly RegExp[]): Promise<void> {
+  const expected = [new RegExp(`(shop serves users from|Users are sent to) ${region}`), ...findings];
   let text = '';
   // On a busy machine, a lookup can miss the time limit of a status.
-  for (let tries = 1; tries <= 5 && !expected.test(text); tries += 1) {
+  for (let tries = 1; tries <= 5 && !expected.every((pattern) => pattern.test(text)); tries += 1) {
     text = await readAnswer(world, 'status shop', /shop/);
     assert.doesNotMatch(text, /neither region/);
   }
-  assert.match(text, expected);
+  for (const pattern of expected) assert.match(text, pattern);
 }
 
 async function promoteOutOfLostHome(world: BaseWorld): Promise<void> {
   const { faults, ledger, orders } = world;
   const first = await waitForOrder(world, HOME);
+  const toldCount = ledger.list('shop', 'watch-told').length;
   faults.lost = HOME;
   narrate(`${HOME} is lost`);
-  await waitFor('the alert', () => ledger.list('shop', 'watch-told').length > 0, 600);
+  await waitFor('the alert', () => ledger.list('shop', 'watch-told').length > toldCount, 600);
   const { root, confirmations } = await operate(world, { command: 'promote shop', isForced: true });
   await waitForOrder(world, STANDBY);
   await waitFor('the result in Slack', () => /DONE/.test(readText(root)) && DOWNTIME_LABEL.test(readText(root)));

@@ -50,6 +50,8 @@ async function loadHandler(region: Region): Promise<Handler> {
   return (await import(`${APPLICATION}?${region}`)).handler;
 }
 
+const crash: Handler = () => Promise.reject(new Error('the function crashes, as the scenario demands'));
+
 function createListener(region: Region, handler: Handler, faults: Faults): RequestListener {
   return async ({ method, headers, url = '/' }, response) => {
     if (faults.lost === region) return;
@@ -57,8 +59,10 @@ function createListener(region: Region, handler: Handler, faults: Faults): Reque
     // A gateway serves the API only under its custom domain.
     if (hostname !== SHOP_NAME) return response.writeHead(403).end('{"message":"Forbidden"}');
     const query = searchParams.size > 0 && { queryStringParameters: Object.fromEntries(searchParams) };
-    const answer = await handler({ requestContext: { http: { method } }, ...query }).catch(logError);
-    if (!answer) return response.writeHead(500).end('{"message":"Internal Server Error"}');
+    const invoke = faults.crashing === region ? crash : handler;
+    const answer = await invoke({ requestContext: { http: { method } }, ...query }).catch(logError);
+    // A REST API answers 502 for a function's error, with none of its headers. An HTTP API answers 500.
+    if (!answer) return response.writeHead(502).end('{"message":"Internal server error"}');
     return response.writeHead(answer.statusCode, answer.headers).end(answer.body);
   };
 }
