@@ -21,7 +21,9 @@ test.each([0, 5])('a 404 that may be meant for Muster stops no rescue while home
 });
 
 test.each([
-  ['the team’s steps', { steps: {} }, false],
+  ['a step that adds capacity', { steps: { capacity: {} } }, false],
+  ['a step before users move', { steps: { ready: {} } }, false],
+  ['a step after users are served', { steps: { served: {} } }, true],
   ['a function’s switch', { switches: [{ kind: 'function' }] }, false],
   ['a name’s switch', { switches: [{ kind: 'route53-name' }] }, true],
 ])('a 404 counts only if the move cannot repair it: %s', (_, keys, isCounted) => {
