@@ -3,6 +3,7 @@ import type { StandbyHealth } from '../../../core/engine/standby-evidence.ts';
 import { evaluateStandbyHealth } from '../../../core/engine/verdict/standby-health.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
 import { sleep } from '../../base/wait-budget.ts';
+import { createFleetClients } from '../../plan/fleet.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';
 
 const RETRY_AFTER_MS = 10_000;
@@ -11,7 +12,7 @@ const RETRY_AFTER_MS = 10_000;
 export async function observeUnwatchedStandby(app: ApplicationConfig): Promise<StandbyHealth | undefined> {
   if (app.watch) return undefined;
   const observe = async (): Promise<StandbyHealth> =>
-    evaluateStandbyHealth(app, await observePlacement({ ...app, workers: [] }, undefined, COUNTED_CHECKS));
+    evaluateStandbyHealth(app, await observePlacement({ ...app, workers: [] }, createFleetClients(), COUNTED_CHECKS));
   const health = await observe();
   // The result stands for an hour, so a failure needs a second observation.
   const isFailing = health.state === 'unseen' || health.parts.some((part) => 'verdict' in part);
