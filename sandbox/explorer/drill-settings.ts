@@ -1,6 +1,9 @@
 import type { DrillConfig } from '../../core/base/config/drill.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { changeShop } from '../rehearsal/scenarios/aws.ts';
+import { inShop, NO_PARTS } from './define-setting.ts';
+
+const RISKS = ['needs-home', 'standby-seen', 'last-drill'] as const;
 
 const addToDrill =
   (keys: Partial<DrillConfig>) =>
@@ -18,4 +21,15 @@ export const DRILL_SETTINGS = {
   },
   /** Lets a drill start new tasks. */
   drillStarts: { values: [false, false, true], isUnpaired: true, configure: addToDrill({ scaleOut_percent: 25 }) },
+  /** Accepts a risk in `readiness.leaveOut`. That changes the verdict, and must change no move. */
+  acceptedRisk: {
+    values: [...NO_PARTS, ...RISKS, 'all'],
+    isUnpaired: true,
+    isDrawnLast: true,
+    configure: inShop((_, value) => ({
+      readiness: {
+        leaveOut: RISKS.filter((risk) => value === risk || value === 'all').map((check) => ({ check, why: 'agreed' })),
+      },
+    })),
+  },
 } as const;

@@ -242,7 +242,12 @@ const fullApplication = (of: Surroundings): fc.Arbitrary<Json> => {
     drill: drill(of),
     steps: ownSteps(of),
     cost: fc.constant(COST),
-    readiness: fc.constant({ leaveOut: [{ check: 'ttl', why: 'it is meant to be so' }] }),
+    readiness: fc.constant({
+      leaveOut: ['ttl', 'needs-home', 'standby-seen', 'last-drill'].map((check) => ({
+        check,
+        why: 'it is meant to be so',
+      })),
+    }),
     enough_percent: whole(1, 100),
     followLoad: fc.boolean(),
     watch: fc.boolean(),
