@@ -50,6 +50,7 @@ describe('the request URL', () => {
     expect((await send(await signedCommand('status shop'))).status).toBe(200);
     await expect.poll(() => screen(ANA), { timeout: 30_000, interval: 250 }).toContain('*us-east-1* (home):');
     expect(await screen(ANA)).toContain('only visible to you');
+    await expect.poll(() => screen(ANA), { timeout: 30_000, interval: 250 }).toContain('shop is ready to promote');
     expect(await screen(BO)).not.toContain('*us-east-1* (home):');
   });
 

@@ -1,0 +1,147 @@
+import { readdirSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { breakPages, breakStart, failStandby, removeQuota } from './faults.ts';
+import { useLaptop } from './laptop.ts';
+import { readViews, SLACK_VIEWS, toVerdict } from './slack-views.ts';
+import { deployTeam, type Setup, type Team } from './team.ts';
+
+const askLaptop = useLaptop();
+
+type Answer = 'ready' | 'unknown' | 'not-ready';
+
+/** What the views say at one moment. docs/on-call/status.md explains where doctor and the audit differ from Slack. */
+interface Expected {
+  readonly slack: Answer;
+  readonly doctor: Answer | 'warns';
+  readonly audit: Answer;
+  /** The action that every view of Slack names. */
+  readonly action?: RegExp;
+  /** Whether the status and the Home tab offer a drill. One is due until the first has passed. */
+  readonly hasDrillButton?: boolean;
+  readonly showsAcceptedRisk?: true;
+}
+type Step = Expected | ((team: Team) => unknown);
+
+const check = (team: Team) => team.runChecks();
+const drill = (team: Team) => team.drill();
+const repair = (team: Team) => team.failRequests(() => false);
+const refuseMuster = (team: Team) => team.failRequests(() => 403);
+
+const WHY = 'the board has agreed';
+const accept = (risk: string) => ({ readiness: { leaveOut: [{ check: risk, why: WHY }] } });
+const EAST: Setup = {
+  file: 'aurora',
+  edit: (text) => text.replaceAll('eu-west-1', 'us-east-1').replaceAll('eu-central-1', 'us-west-2'),
+};
+
+const READY: Expected = { slack: 'ready', doctor: 'ready', audit: 'ready' };
+const UNSEEN: Expected = { slack: 'unknown', doctor: 'warns', audit: 'unknown' };
+const NOT_READY: Expected = { slack: 'not-ready', doctor: 'not-ready', audit: 'not-ready', hasDrillButton: false };
+const NEEDS_DRILL: Expected = { ...UNSEEN, action: /run a drill/i, hasDrillButton: true };
+const DRILLED: Expected = { ...READY, audit: 'unknown', hasDrillButton: false };
+const FAILED_DRILL: Expected = { ...NOT_READY, action: /repair it, and repeat the drill/i, hasDrillButton: true };
+const FAILING: Expected = { ...NOT_READY, action: /repair the application/i };
+const BLIND: Expected = { ...UNSEEN, action: /make verify.healthUrl answer Muster with 200/i };
+const NO_QUOTA: Expected = { ...NOT_READY, action: /Run `\/dr readiness store`|quota-increase/ };
+const NEEDS_HOME: Expected = { ...NOT_READY, action: /Run `\/dr readiness store`|adopt-record|strategy/ };
+
+const COLD_EXAMPLES = ['accelerator', 'database-name', 'eks', 'blog'];
+const EXAMPLES = [
+  ...readdirSync('examples/configs').map((file): Setup => ({ file: file.replace('.yaml', '') })),
+  ...['shop', 'blog'].map((application): Setup => ({ file: 'muster', application })),
+].map((setup) => {
+  const name = setup.application ?? setup.file;
+  const steps: readonly Step[] = COLD_EXAMPLES.includes(name) ? [check, NEEDS_DRILL, drill, DRILLED] : [check, READY];
+  return [`the example ${name}`, setup, steps] as const;
+});
+
+const STATES: readonly (readonly [string, Setup, readonly Step[]])[] = [
+  ...EXAMPLES,
+  ['closed load balancers', { file: 'muster', changes: { closed: 'drop' } }, [check, READY]],
+  [
+    'a health endpoint that needs the writer',
+    { file: 'aurora', keys: { verify: { needsWriter: true } }, changes: { healthNeedsWriter: true } },
+    [check, NEEDS_DRILL, drill, DRILLED],
+  ],
+  [
+    'a cold standby in the mode observe',
+    { file: 'database-name', keys: { mode: 'observe' } },
+    [check, { ...UNSEEN, action: /set mode: drill in muster.yaml/i, hasDrillButton: false }],
+  ],
+  ['a standby that answers 500', { file: 'aurora' }, [failStandby(500), check, { ...FAILING, audit: 'unknown' }]],
+  ['a gateway that answers 502', { file: 'serverless' }, [failStandby(502), check, { ...FAILING, audit: 'unknown' }]],
+  [
+    'a failing standby without the watch',
+    { file: 'aurora', keys: { watch: false, verify: { needsWriter: false } } },
+    [failStandby(500), check, FAILING, repair, check, READY],
+  ],
+  [
+    'an application that refuses Muster',
+    { file: 'serverless', changes: { closed: '403' } },
+    [refuseMuster, check, BLIND, drill, BLIND],
+  ],
+  [
+    'a failed smoke test while no drill is due',
+    { file: 'serverless' },
+    [check, drill, breakPages, drill, { ...FAILED_DRILL, audit: 'ready' }, check, repair, drill, READY],
+  ],
+  [
+    'a cold standby that cannot start',
+    { file: 'database-name' },
+    [breakStart, check, drill, { ...FAILED_DRILL, audit: 'unknown' }],
+  ],
+  ['a plain record in us-east-1', EAST, [check, drill, NEEDS_HOME]],
+  ['us-east-1 in the mode observe', { ...EAST, keys: { mode: 'observe' } }, [check, { ...READY, audit: 'not-ready' }]],
+  [
+    'a missing quota',
+    { file: 'aurora' },
+    [
+      removeQuota,
+      { ...NOT_READY, slack: 'unknown', action: /wait for their next run/i, hasDrillButton: true },
+      check,
+      NO_QUOTA,
+      drill,
+      NO_QUOTA,
+    ],
+  ],
+  ['an accepted needs-home', { ...EAST, keys: accept('needs-home') }, [check, { ...READY, showsAcceptedRisk: true }]],
+  [
+    'an accepted standby-seen',
+    { file: 'database-name', keys: accept('standby-seen') },
+    [check, { ...READY, audit: 'unknown', showsAcceptedRisk: true }],
+  ],
+  [
+    'an accepted last-drill',
+    { file: 'serverless', keys: accept('last-drill') },
+    [breakPages, check, drill, { ...READY, showsAcceptedRisk: true }],
+  ],
+];
+
+async function expectSlack(team: Team, { action, hasDrillButton, showsAcceptedRisk, slack }: Expected): Promise<void> {
+  const texts = await readViews(team);
+  for (const view of SLACK_VIEWS) {
+    const text = texts[view];
+    const label = `${view}: ${text}\n`;
+    expect.soft(toVerdict(text), label).toBe(slack);
+    if (slack !== 'ready') expect.soft(action?.test(text), `the action in ${label}`).toBe(true);
+    if (hasDrillButton !== undefined && (view === 'status' || view === 'tab'))
+      expect.soft(text.includes('[Open drill'), `the button in ${label}`).toBe(hasDrillButton);
+    if (showsAcceptedRisk && view !== 'list') expect.soft(text, view).toContain(WHY);
+  }
+}
+
+test.each(STATES)('all views judge %s', async (_, setup, steps) => {
+  const team = await deployTeam(setup);
+  for (const step of steps) {
+    if (typeof step === 'function') await step(team);
+    else {
+      await expectSlack(team, step);
+      expect.soft(await askLaptop(team)).toEqual({ doctor: step.doctor, audit: step.audit });
+    }
+  }
+});
+
+test.each(EXAMPLES)('with watch: false, %s is ready in Slack after at most one drill', async (_, setup, steps) => {
+  const team = await deployTeam({ ...setup, keys: { watch: false } });
+  for (const step of steps) await (typeof step === 'function' ? step(team) : expectSlack(team, step));
+});
