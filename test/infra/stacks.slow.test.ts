@@ -45,7 +45,7 @@ describe('functions', () => {
     expect(new Set(functions.map((one) => JSON.stringify(one.LoggingConfig.LogGroup))).size).toBe(functions.length);
   });
 
-  test('with few applications, only the `readiness` role overflows into a managed policy', () => {
+  test('with few applications, only `readiness` and `reconciler` overflow into a managed policy', () => {
     expect(everywhere('AWS::IAM::Role').filter((role) => role.Properties.ManagedPolicyArns !== undefined)).toEqual([]);
     expect(everywhere('AWS::IAM::Policy')).toEqual([]);
     // The other is that of the people who use the command line; the roles are theirs.
@@ -53,6 +53,7 @@ describe('functions', () => {
     expect(policies.map(({ ManagedPolicyName, Roles, Users }) => [ManagedPolicyName, Roles, Users]).toSorted()).toEqual(
       [
         [undefined, [expect.stringMatching(/readiness/i)], undefined],
+        [undefined, [expect.stringMatching(/reconciler/i)], undefined],
         ['muster-command-line-us-west-2', undefined, undefined],
       ],
     );
