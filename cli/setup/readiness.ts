@@ -37,7 +37,7 @@ export async function tryRunReadiness(context: SetupContext): Promise<void> {
     }
     printWarning(
       `the readiness checks did not end within ${TIMEOUT_MINUTES} minutes`,
-      `wait if you have many applications, or if an operation is running. Otherwise read ${formatLogCommand(target.region, `/aws/lambda/${FunctionName}`)}`,
+      `wait if you have many applications. If an operation is running, run setup again after it. Otherwise read ${formatLogCommand(target.region, `/aws/lambda/${FunctionName}`)}`,
     );
   } catch (error) {
     const { isDenied, text } = describeAwsError(error);

@@ -35,8 +35,8 @@ export const isServerErrorStatus = (status: number): boolean => status >= 500;
 /** Returns whether a load balancer sends this status while it has no target, or shows the usual maintenance page. */
 export const isIdleStatus = (status: number): boolean => status === 503;
 
-/** Returns whether a CDN sends this status for an origin that it cannot reach. 521 to 524 are Cloudflare's. */
-export const isNoOriginStatus = (status: number): boolean => [502, 504, 521, 522, 523, 524].includes(status);
+/** Returns whether a CDN sends this status for an origin that it cannot reach. Those above 520 are Cloudflare's. */
+export const isNoOriginStatus = (status: number): boolean => [502, 504, 521, 522, 523, 524, 530].includes(status);
 
 /** Returns whether a failing status rejects the request itself. The others say that the server is broken or busy. */
 export const isRejectionStatus = (status: number): boolean =>

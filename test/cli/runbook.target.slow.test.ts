@@ -22,6 +22,7 @@ test.each([
   ['passes', 'echo 200', 'echo 200', undefined, '/healthz passes'],
   ['fails once', 'echo 200', ONCE, undefined, '/healthz passes'],
   ['answers 502', 'echo 200', 'echo 502', undefined, STOP],
+  ['answers 502 while home misses a request', ONCE, 'echo 502', undefined, STOP],
   ['fails half of the requests', 'echo 200', HALF, true, STOP],
   ['needs the writer, and answers 503', 'echo 200', 'echo 503', true, 'and needs the writer'],
   ['needs the writer, and hangs', 'echo 200', HANG, true, 'and needs the writer'],

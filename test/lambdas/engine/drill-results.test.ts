@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { planDrill } from '../../../core/plan/drill.ts';
 import { loadDrillResults, readReadinessWithDrills } from '../../../lambdas/engine/drill-results.ts';
-import { abortsOf, later, opening, shop, timed, topology, vote } from '../../core/fixture.ts';
+import { abortsOf, later, opening, shop, TERMS, timed, topology, vote } from '../../core/fixture.ts';
 import { memoryLedger } from '../memory-ledger.ts';
 import type { Timed } from '../reconciler/found.ts';
 import { end, lost } from '../reconciler/operations.ts';
@@ -31,7 +31,8 @@ const failed = (...events: Timed[]) => [...events, end('failed', 20)];
 const PASSED = [...start('pass'), health('pass'), smoke('pass'), end('succeeded', 20)];
 const SMOKE_FAILED = failed(health('pass'), smoke('fail'));
 
-function createHistory() {
+function createHistory(app: object = {}) {
+  const terms = { ...TERMS, app: { ...shop(), listener: undefined, ...app } };
   const ledger = memoryLedger({ now: () => later(0) });
   let count = 0;
   function add(events: readonly Timed[], kind: keyof typeof PLANS = 'drill', version = 9) {
@@ -39,7 +40,8 @@ function createHistory() {
     const operation = `${kind}-shop-${count}`;
     const stream = ledger.op(operation);
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
-    for (const { event } of [...opening(PLANS[kind].plan, PLANS[kind].facts), ...events]) ledger.put(stream, event);
+    for (const { event } of [...opening(PLANS[kind].plan, PLANS[kind].facts, 'ana', terms), ...events])
+      ledger.put(stream, event);
     ledger.streams.set(
       stream,
       (ledger.streams.get(stream) ?? []).map((one) => ({ ...one, event: { ...one.event, v: version } })),
@@ -112,6 +114,10 @@ test('a promote is proof only if it was verified, and clears no failure', async 
   const { add, read } = createHistory();
   add(failed(smoke('fail')));
   add([ofStep('step-done', { step: 'verify', outcome: 'skipped' }), end('succeeded', 20)], 'promote');
+  add(
+    [ofStep('step-done', { step: 'verify', outcome: 'done', data: { isClosed: true } }), end('succeeded', 20)],
+    'promote',
+  );
   expect((await read())?.lastServed).toBeUndefined();
   add([done('verify', {}), end('succeeded', 20)], 'promote');
   expect(await read()).toMatchObject({ lastStarted: { kind: 'promote' }, failures: [{ name: 'order' }] });
@@ -145,4 +151,13 @@ test('an unreadable drill is named until another passes', async () => {
   expect((await read())?.unreadDrill).toBe(id);
   add(PASSED);
   expect((await read())?.unreadDrill).toBeUndefined();
+});
+
+test.each([
+  [undefined, false],
+  ['drill.example.com', true],
+])('behind a listener with drill.host %s, a passed drill is proof: %s', async (host, isProof) => {
+  const { add, read } = createHistory({ listener: {}, drill: { host } });
+  add(PASSED);
+  expect((await read())?.lastServed !== undefined).toBe(isProof);
 });

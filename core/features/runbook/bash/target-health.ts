@@ -36,6 +36,11 @@ may_lack_writer() {
   is_server_failure || [[ $TURNED_AWAY == no && $CURL_EXIT =~ ^(7|28|52|56)$ ]]
 }
 
+does_source_pass() {
+  send_request GET "$HEALTH_URL" "$FROM_TARGET"
+  [[ $HTTP_STATUS == 2?? && $ANSWERED_BY != "$TO" ]]
+}
+
 # Fails if a move would take served users to a region that fails. Sets PROGRESS.
 is_target_fit() {
   local failure
@@ -49,12 +54,11 @@ is_target_fit() {
     [ "$NEEDS_WRITER" != true ] || return 0
     [ "$NEEDS_WRITER" = false ] || failure="$failure, perhaps only because it needs the writer"
   fi
-  send_request GET "$HEALTH_URL" "$FROM_TARGET"
+  PROGRESS=$failure
+  # One missed request to the source must not excuse the target.
+  if does_source_pass || does_source_pass; then return 1; fi
   PROGRESS="WARNING: $failure. $FROM does not serve this computer either ($HTTP_STATUS), so a move may not help"
   [ "$TURNED_AWAY" = no ] || PROGRESS="NOT CHECKED: $failure, and $FROM is closed to this computer"
-  [[ $HTTP_STATUS == 2?? ]] || return 0
-  PROGRESS=$failure
-  return 1
 }
 
 # New tasks and a lifted fence need a moment.

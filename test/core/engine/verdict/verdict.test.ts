@@ -185,3 +185,12 @@ test('a failure from before a move is unknown until the next check', () => {
     { verdict: 'unknown', what: 'before the last move, key' },
   ]);
 });
+
+test.each([
+  ['/ping', 'unknown'],
+  ['/health', 'ready'],
+])('a gateway that passes at %s is %s', (path, answer) => {
+  const traffic = { ...app.traffic, standby: { target: `d-1.execute-api.${STANDBY}.amazonaws.com` } };
+  const verify = { ...app.verify, healthUrl: `https://shop.example.com${path}` };
+  expect(judge({}, { traffic, verify } as never).answer).toBe(answer);
+});
