@@ -18,7 +18,7 @@ export async function turnSchedule(world: World, of: string, State: 'ENABLED' | 
   await call(world, 'UpdateSchedule', { Name, Target, ScheduleExpression, FlexibleTimeWindow, State });
 }
 
-/** Moves the clock while no operation runs. Muster's schedules rest meanwhile, so that weeks cost no time to play. */
+/** Moves the clock while every operation waits. Muster's schedules rest meanwhile, so that weeks cost no time to play. */
 export async function skipTime(world: World, span_ms: number): Promise<void> {
   const { clock, services, deployment } = world;
   if (!(clock instanceof VirtualClock)) throw new Error('only a virtual clock can skip time');
@@ -31,6 +31,11 @@ export async function skipTime(world: World, span_ms: number): Promise<void> {
   for (const name of enabled) await turnSchedule(world, name, 'DISABLED');
   // Functions that have begun must end first, or they would time out.
   await clock.sleep(120_000);
+  const isStepRunning = (): boolean =>
+    world.stepFunctions
+      .executions(deployment.region)
+      .some(({ status, events }) => status === 'RUNNING' && events.at(-1)?.type !== 'WaitStateEntered');
+  for (let tries = 0; tries < 300 && isStepRunning(); tries += 1) await clock.sleep(700);
   clock.skip(span_ms);
   for (const name of enabled) await turnSchedule(world, name, 'ENABLED');
   await clock.sleep(120_000);

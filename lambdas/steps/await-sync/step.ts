@@ -3,7 +3,7 @@ import { isDenied, type Observed } from '../../../core/base/observed.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
-import { isRebuildOnly, isStandbyRebuild } from '../../../core/data/rebuild.ts';
+import { isRebuildOnly, isStandbyRebuild, parseRdsResourceName } from '../../../core/data/rebuild.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { getReplicationLag } from '../../../core/plan/loss.ts';
@@ -118,7 +118,13 @@ export function decideSync(
   const { targetArn } = operation.plan.database;
   if (syncRules === null || targetArn === undefined || observation === undefined)
     throw new Error('there is no database to wait for');
-  if (observation.known && getWriterKind(observation.value, targetArn) !== undefined) {
+  const writerKind = observation.known ? getWriterKind(observation.value, targetArn) : undefined;
+  // The next step would start tasks on this database, while the other region still writes to its own.
+  if (writerKind === 'standalone') {
+    const cause = `${parseRdsResourceName(targetArn)} was promoted outside Muster, and no longer follows the writer`;
+    return { do: 'pause', why: `${cause}. Abort, and type /dr status ${operation.application}` };
+  }
+  if (writerKind !== undefined) {
     const detail = `${targetArn} is the writer already`;
     return isRebuildOnly(operation.plan)
       ? { do: 'pause', why: `${detail}, and follows nothing. Abort, and type /dr status ${operation.application}` }

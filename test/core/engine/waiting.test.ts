@@ -7,6 +7,7 @@ import {
   getPausedPollInterval_s,
   getPollInterval_s,
   getStepElapsed_s,
+  getStepInterval_s,
   scaleWaitByOpenSteps_s,
 } from '../../../core/engine/waiting.ts';
 import { approvedOperation, fold, later, opening, planned, timed } from '../fixture.ts';
@@ -135,4 +136,14 @@ describe('the age and retry count that pace an operation', () => {
 test('a new approval resets a step’s polling backoff', () => {
   expect(getStepElapsed_s(approvedOperation(), 4_000, ms(65))).toBe(5);
   expect(getStepElapsed_s(approvedOperation(), 3, ms(65))).toBe(3);
+});
+
+test('only a lone step runs every two minutes, and only during the first day', () => {
+  const starts = (['scale-out', 'fence'] as const).map((step) =>
+    timed({ type: 'step-started', by: 'x', data: { step, region: 'us-west-2' } }, 100),
+  );
+  const lone = approvedOperation(starts.slice(0, 1));
+  expect(getStepInterval_s(lone, ms(9 * HOUR_S))).toBe(120);
+  expect(getStepInterval_s(lone, ms(25 * HOUR_S))).toBeGreaterThan(120);
+  expect(getStepInterval_s(approvedOperation(starts), ms(9 * HOUR_S))).toBeGreaterThan(120);
 });

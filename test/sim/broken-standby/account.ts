@@ -91,7 +91,7 @@ function openAccount({ config, changes }: Pick<Setup, 'config' | 'changes'>) {
         arn: `arn:aws:acm:${STANDBY}:111122223333:certificate/${name}`,
         domain: name,
         status: 'ISSUED',
-        notAfter: new Date('2027-10-01'),
+        notAfter: new Date('2099-10-01'),
         ...change,
       }),
     upsert: (...sets: readonly object[]) =>

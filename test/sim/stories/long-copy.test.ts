@@ -1,0 +1,115 @@
+import { expect, test } from 'vitest';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
+import { sampleLoad } from '../../../sandbox/world/capacity.ts';
+import { skipTime } from '../../../sandbox/world/schedules.ts';
+import { AwsError } from '../../../simulator/aws/service.ts';
+import { buildShape } from './shape.ts';
+import { type Story, tellStory } from './story.ts';
+
+const HOUR_MS = 3_600_000;
+const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
+const KINDS = ['replica', 'aurora-cluster'] as const;
+
+async function play(kind: (typeof KINDS)[number], tell: (story: Story) => Promise<void>): Promise<void> {
+  const options = kind === 'replica' ? { setup: { replica: 'postgres' } } : { changes: { standbyVersion: '16.8' } };
+  expect(await tellStory(buildShape([kind, 'ecs', 'record']), tell, options)).toEqual([]);
+}
+
+const getNewest = (story: Story): Operation | undefined => story.listOperations().at(-1);
+const callHomeRds = (
+  story: Story,
+  action: string,
+  input: object = { DBInstanceIdentifier: 'shop-a' },
+): Promise<unknown> => story.callByHand(HOME, story.world.services.rds.service, action, input);
+const askToDeploy = ({ world }: Story, region: string) => atTerminal(world, 'ana').type(`may-deploy shop ${region}`);
+const listStuckAlarms = ({ world }: Story): string[] =>
+  world.lambda.logs.map(({ message }) => message).filter((message) => message.includes('"OperationStuck":1'));
+const listEventTimes = ({ world }: Story, type: string): string[] =>
+  [...world.ledger().values()].flat().flatMap(({ event }) => (event.type === type ? event.at : []));
+
+/** Leaves a lost home, and attends its rebuild until Muster asks AWS for the new database. */
+async function beginCopy(story: Story, command: 'failback' | 'reprotect', copy_hours: number): Promise<void> {
+  for (const work of ['snapshot', 'delete-instance', 'delete-cluster'])
+    story.world.environment.fix(`rds.${work}`, 30_000);
+  story.world.environment.fix('rds.resync', copy_hours * HOUR_MS);
+  story.setHomeServes(false);
+  await story.wait(2);
+  await story.run('promote shop');
+  story.setHomeServes(true);
+  await story.wait(8);
+  await story.ask(`${command} shop`);
+  await story.attendUntil(({ steps }) => steps.has('recreate-home'));
+  await story.wait(3);
+  expect(getNewest(story)?.steps.get('recreate-home')?.acts.length).toBeGreaterThan(0);
+}
+
+test.each(KINDS)('a failback with a 14-hour copy needs no one overnight, and the hourly checks go on: %s', (kind) =>
+  play(kind, async (story) => {
+    await beginCopy(story, 'failback', 14);
+    const pageCount = story.pages.length;
+    for (const hours of [3, 10]) await skipTime(story.world, hours * HOUR_MS);
+    const checkCount = listEventTimes(story, 'readiness-looked').length;
+    await sampleLoad(story.world);
+    expect(listEventTimes(story, 'readiness-looked').length).toBeGreaterThan(checkCount);
+    expect(await askToDeploy(story, STANDBY)).toMatchObject({ status: 3, out: expect.stringContaining('abort shop') });
+    expect(getNewest(story)?.steps.has('scale-out')).toBe(false);
+    await skipTime(story.world, HOUR_MS);
+    expect(story.pages.slice(pageCount)).toEqual([]);
+    await story.people.attend('approve', 90);
+    expect(getNewest(story)?.ended?.outcome).toBe('succeeded');
+    expect(story.readUsers()).toEqual([`${HOME} ok>${HOME}`]);
+    expect([...listStuckAlarms(story), ...listEventTimes(story, 'step-paused')]).toEqual([]);
+  }),
+);
+
+test.each(KINDS)('a failback starts no tasks on a database that someone else has promoted: %s', (kind) =>
+  play(kind, async (story) => {
+    await beginCopy(story, 'failback', 0.1);
+    await story.attendUntil(({ notes }) => notes.some(({ note }) => note.kind === 'in-sync'));
+    const member = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: getNewest(story)?.plan.database.targetArn };
+    await story.begin('an apply promotes home', {
+      takesOver: true,
+      begin: () =>
+        kind === 'replica'
+          ? callHomeRds(story, 'PromoteReadReplica')
+          : callHomeRds(story, 'RemoveFromGlobalCluster', member),
+    });
+    await story.wait(10);
+    expect(getNewest(story)?.steps.has('scale-out')).toBe(false);
+    await story.people.attend('approve', 15);
+    expect(story.readSlack()).toContain('shop-a was promoted outside Muster');
+    expect(getNewest(story)?.ended?.outcome).toBe('aborted');
+    expect(await story.look('status shop')).toContain('/dr promote shop keep shop-b');
+  }),
+);
+
+test.each(['failback', 'reprotect'])('a %s gives an interrupted replica its old parameter group', (command) =>
+  play('replica', async (story) => {
+    const readGroup = async (): Promise<string | undefined> =>
+      /"DBParameterGroups":\[.*?\]/.exec(JSON.stringify(await callHomeRds(story, 'DescribeDBInstances')))?.[0];
+    const oldGroup = await readGroup();
+    await beginCopy(story, 'reprotect', 2);
+    expect((await askToDeploy(story, STANDBY)).status).toBe(0);
+    expect((await askToDeploy(story, HOME)).status).toBe(3);
+    await story.people.abort(getNewest(story) as Operation);
+    await skipTime(story.world, 3 * HOUR_MS);
+    await story.wait(4);
+    expect(await readGroup()).not.toBe(oldGroup);
+    expect((await story.run(`${command} shop`))?.ended?.outcome).toBe('succeeded');
+    expect(await readGroup()).toBe(oldGroup);
+  }),
+);
+
+test('a creation that AWS keeps refusing raises the alarm after an hour', () =>
+  play('replica', async (story) => {
+    Object.assign(story.world.services.rds.service.operations, {
+      CreateDBInstanceReadReplica: () => {
+        throw new AwsError('InvalidDBInstanceStateFault', 'The source is not available.');
+      },
+    });
+    await beginCopy(story, 'reprotect', 1);
+    expect(listStuckAlarms(story)).toEqual([]);
+    await skipTime(story.world, HOUR_MS);
+    expect(listStuckAlarms(story).at(-1)).toContain('recreate-home has not advanced');
+  }));
