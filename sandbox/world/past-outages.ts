@@ -91,7 +91,8 @@ export const PAST_OUTAGES: readonly PastOutage[] = [
     title: 'DynamoDB, launches, Lambda',
     reported: 'DynamoDB’s name did not resolve, and launches, Lambda and STS failed',
     source: 'aws.amazon.com/message/101925',
-    caveat: 'Route 53’s API and Network Load Balancers work, and Muster’s functions still start.',
+    caveat:
+      'The health endpoint fails too. Route 53’s API and Network Load Balancers work, and Muster’s functions still start.',
     apis: ['ec2', 'ecs', 'lambda', 'sts'],
     parts: ['launches', 'dynamodb-name'],
     isRoute53InDoubt: true,

@@ -33,7 +33,7 @@ export function readPost(world: World, message: Message, application: string): P
     isInChannel: message.thread_ts === undefined || message.broadcast,
     operation: shown?.operation,
     hasEnded: shown?.phase === 'ended',
-    doubtsWrites: /test writes? gets? /.test(text),
+    doubtsWrites: /test writes? gets? |cannot tell whether users can write.*test write: /s.test(text),
     saysNothingIsNeeded: text.includes(NOTHING_NEEDED_TEXT),
     claims:
       readRowClaims(message.blocks, application) ??
