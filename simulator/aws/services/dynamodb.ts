@@ -115,7 +115,7 @@ export function createDynamoDb(options: DynamoDbOptions): DynamoDb {
       tables.set(`${region}/${spec.name}`, table);
       return table;
     });
-    for (const from of siblings) from.onCommit = replicator({ ...options, environment }, from, siblings);
+    linkReplicas({ ...options, environment }, spec, siblings);
     return handleOf(tables, options.clock, spec.region, spec.name);
   };
 
@@ -147,46 +147,73 @@ function withoutLegacy(operations: Readonly<Record<string, Operation>>): Record<
   return Object.fromEntries(guarded);
 }
 
-/** Each write arrives in every other region after a while, once both regions serve; the last writer wins. */
-function replicator(
-  options: DynamoDbOptions & { readonly environment: WatchableEnvironment },
-  from: Table,
-  siblings: readonly Table[],
-): Table['onCommit'] {
-  const { clock, environment } = options;
-  const { replicationLag_ms, isStrong = false } = from.spec;
-  const takes_ms = (): number => replicationLag_ms ?? environment.duration_ms('dynamodb.copy', ...COPIED_MS);
-  const others = siblings
-    .filter((sibling) => sibling !== from)
-    .map((to) => ({ to, copies: new Copies({ clock, environment }, [from.spec.region, to.spec.region], takes_ms) }));
-  if (!isStrong) for (const { to, copies } of others) publish(options, from, to, copies);
-  return (key, item, written_ms) => {
-    for (const { to, copies } of others) {
-      const arrive = (): void => to.replicate(key, item, written_ms, from.spec.region, clock.now_ms());
-      // A write is confirmed only when another region has it.
-      if (isStrong) arrive();
-      else copies.send(arrive);
-    }
-  };
+interface ReplicaLink {
+  readonly from: Table;
+  readonly to: Table;
+  readonly copies: Copies;
 }
 
-/** The region that writes publishes both, and only while there are writes (Developer Guide, "Monitoring global tables"). */
-function publish({ metrics, clock }: DynamoDbOptions, from: Table, to: Table, copies: Copies): void {
-  const { name, region } = from.spec;
+/** Each write arrives in every other region after a while, once both regions serve; the last writer wins. */
+function linkReplicas(
+  options: DynamoDbOptions & { readonly environment: WatchableEnvironment },
+  { replicationLag_ms, isStrong = false }: TableSpec,
+  siblings: readonly Table[],
+): void {
+  const { clock, environment } = options;
+  const takes_ms = (): number => replicationLag_ms ?? environment.duration_ms('dynamodb.copy', ...COPIED_MS);
+  const links = siblings.flatMap((from) =>
+    siblings
+      .filter((to) => to !== from)
+      .map((to) => ({
+        from,
+        to,
+        copies: new Copies({ clock, environment }, [from.spec.region, to.spec.region], takes_ms),
+      })),
+  );
+  for (const table of siblings) {
+    const outgoing = links.filter(({ from }) => from === table);
+    const incoming = links.filter(({ to }) => to === table);
+    if (!isStrong && outgoing.length > 0) publishMetrics(options, table, outgoing, incoming);
+    table.onCommit = (key, item, written_ms) => {
+      for (const { to, copies } of outgoing) {
+        const arrive = (): void => to.replicate(key, item, written_ms, table.spec.region, clock.now_ms());
+        // A write is confirmed only when another region has it.
+        if (isStrong) arrive();
+        else copies.send(arrive);
+      }
+    };
+  }
+}
+
+/** A replica publishes the latency of its own writes, and the units of all (Developer Guide, "DynamoDB Metrics and dimensions"). */
+function publishMetrics(
+  { metrics, clock }: DynamoDbOptions,
+  { spec: { name, region } }: Table,
+  outgoing: readonly ReplicaLink[],
+  incoming: readonly ReplicaLink[],
+): void {
   const base = { region, namespace: 'AWS/DynamoDB', since_ms: clock.now_ms(), delay_ms: PUBLISH_DELAY_MS };
+  for (const { to, copies } of outgoing)
+    metrics?.register({
+      ...base,
+      metricName: 'ReplicationLatency',
+      dimensions: { TableName: name, ReceivingRegion: to.spec.region },
+      unit: 'Milliseconds',
+      sample: (at_ms) => copies.slowestIn_ms(at_ms, at_ms + MINUTE_MS),
+    });
+  const countOwn = (at_ms: number): number => outgoing[0]?.copies.writtenIn(at_ms, at_ms + MINUTE_MS) ?? 0;
+  const countReplicated = (at_ms: number): number =>
+    incoming.reduce((sum, { copies }) => sum + copies.countArrivals(at_ms, at_ms + MINUTE_MS), 0);
+  const units = { ...base, metricName: 'ConsumedWriteCapacityUnits', unit: 'Count' } as const;
   metrics?.register({
-    ...base,
-    metricName: 'ReplicationLatency',
-    dimensions: { TableName: name, ReceivingRegion: to.spec.region },
-    unit: 'Milliseconds',
-    sample: (at_ms) => copies.slowestIn_ms(at_ms, at_ms + MINUTE_MS),
+    ...units,
+    dimensions: { TableName: name },
+    sample: (at_ms) => countOwn(at_ms) + countReplicated(at_ms) || undefined,
   });
   metrics?.register({
-    ...base,
-    metricName: 'ConsumedWriteCapacityUnits',
-    dimensions: { TableName: name },
-    unit: 'Count',
-    sample: (at_ms) => copies.writtenIn(at_ms, at_ms + MINUTE_MS) || undefined,
+    ...units,
+    dimensions: { TableName: name, Source: 'GlobalTable' },
+    sample: (at_ms) => countReplicated(at_ms) || undefined,
   });
 }
 

@@ -55,6 +55,11 @@ export class Copies {
     return this.#copies.filter(({ written_ms }) => written_ms >= from_ms && written_ms < to_ms).length;
   }
 
+  /** Returns the number of writes that arrived in a time span. */
+  countArrivals(from_ms: number, to_ms: number): number {
+    return this.#copies.filter(({ arrived_ms = Infinity }) => arrived_ms >= from_ms && arrived_ms < to_ms).length;
+  }
+
   /** Returns the highest replication latency of the writes that arrived in a time span, or undefined if none did. */
   slowestIn_ms(from_ms: number, to_ms: number): number | undefined {
     const took = this.#copies.flatMap(({ written_ms, arrived_ms }) =>
