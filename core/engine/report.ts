@@ -65,7 +65,7 @@ export interface ExcessLoss {
 export interface Report {
   /** The length of the outage. Null if it was not measured. */
   readonly rto_s: number | null;
-  /** Null if Muster did not see when users could write again. */
+  /** Null if Muster did not see both the start and the end of the outage. */
   readonly outage: Outage | null;
   /** The upper bound of the data loss, over the database and the stores in `data`. Null if unmeasured or unbounded. */
   readonly rpo_s: number | null;

@@ -8,7 +8,7 @@ export type Word =
   | ('stop' | 'record' | 'arc' | 'accelerator' | 'cdn')
   | ('both' | 'weighted' | 'geolocation' | 'failover')
   | ('armed' | 'name' | 'switch' | 'worker' | 'cold' | 'fence' | 'table' | 'no-write-url')
-  | ('observe' | 'drill' | 'no-delete')
+  | ('observe' | 'drill' | 'no-delete' | 'mapping' | 'one-region' | 'no-watch' | 'safe-stream')
   | `${'home' | 'standby'}=${string}`;
 
 const ACCOUNT = '111122223333';
@@ -164,7 +164,22 @@ function buildApplication(shape: Shape): object {
     bake_minutes: 10,
     prewarmKept_minutes: 10,
     database: buildDatabase(shape),
-    ...(has('table') && { data: [{ kind: 'dynamodb-table', name: `${name}-stock` }] }),
+    ...(has('table') && {
+      data: [{ kind: 'dynamodb-table', name: `${name}-stock`, ...(has('one-region') && { writes: 'one-region' }) }],
+    }),
+    ...(has('mapping') && {
+      workers: [
+        {
+          kind: 'event-source-mapping',
+          name: 'mailer',
+          ...buildSides(shape, (_, letter) => ({ uuid: `${letter}${shape.nth}1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f` })),
+        },
+      ],
+    }),
+    ...(has('safe-stream') && {
+      readiness: { leaveOut: [{ check: 'stream-workers', why: 'it skips handled writes' }] },
+    }),
+    ...(has('no-watch') && { watch: false }),
     ...(!has('no-compute') && {
       services: [buildService(shape, 'web'), ...(has('worker') ? [buildService(shape, 'jobs')] : [])],
     }),

@@ -12,7 +12,7 @@ import { watchInvariants } from '../../../sandbox/rehearsal/invariants/watch.ts'
 import { START_MS, WARM_UP_MS } from '../../../sandbox/rehearsal/rehearse.ts';
 import { listUserRegions } from '../../../sandbox/rehearsal/user-regions.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
-import { createWorld } from '../../../sandbox/world/world.ts';
+import { createWorld, type World } from '../../../sandbox/world/world.ts';
 import { VirtualClock } from '../../../simulator/clock.ts';
 import { fieldsOf } from '../../../simulator/slack/inputs.ts';
 import { objectsOf } from '../../../simulator/slack/json.ts';
@@ -32,6 +32,8 @@ interface StoryOptions {
   readonly setup?: Setup;
   /** Further changes to the simulated account. */
   readonly changes?: SeedChanges;
+  /** Changes the world before the watch's first run. */
+  readonly prepare?: (world: World) => void;
   /** The configuration that `world.updates.deploy` deploys. */
   readonly redeploys?: (config: Config) => Config;
 }
@@ -149,7 +151,7 @@ export class Story extends Stage {
 export async function tellStory(
   config: Config,
   tell: (story: Story) => Promise<void>,
-  { seed = process.env['SEED'] ?? '1', setup = {}, changes, redeploys }: StoryOptions = {},
+  { seed = process.env['SEED'] ?? '1', setup = {}, changes, prepare, redeploys }: StoryOptions = {},
 ): Promise<Failure[]> {
   const loaded = await loadWithDirectTransport(config, { name: 'story', ...(redeploys && { redeploys }) });
   const clock = new VirtualClock(START_MS);
@@ -161,6 +163,7 @@ export async function tellStory(
     isWatched: true,
   });
   prepareWorld(world, setup);
+  prepare?.(world);
   const invariants = watchInvariants(world);
   await clock.run({ until: () => false, limit_ms: START_MS + WARM_UP_MS });
   const [app] = world.applications;
