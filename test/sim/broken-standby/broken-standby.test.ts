@@ -89,6 +89,8 @@ test('every readiness check has a test case with a broken standby', () => {
       ...MEANS_CHECK_IDS,
       // The test write needs them too: test/sim/stories/standby-write.test.ts.
       'standby-write',
+      // test/sim/stories/global-tables.test.ts follows this warning to the approvers.
+      'stream-workers',
       ...DELETIONS.flatMap(({ checks }) => Object.values(checks)),
     ]),
   ).toEqual(new Set(READINESS_CHECK_IDS));
