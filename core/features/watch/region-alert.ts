@@ -194,7 +194,15 @@ function renderRow(row: Row): readonly Block[] {
   // A row that shows a move's progress says nothing of users, so its members' states may differ.
   const isShared = row.length === 1 || (userStates.size === 1 && !hasMoveTakenOver(newest.progress));
   const holdsForAll = newest.newerAlert === undefined && isShared;
-  const claims = { ...(holdsForAll && getAlertClaims(newest.event)), rowOf: newest.name };
+  const { users } = getAlertClaims(newest.event);
+  // Recovered applications share a row, wherever each serves its users.
+  const areRegionsAlike = row.every(
+    ({ event }) => getAlertClaims(event).users?.regions.join() === users?.regions.join(),
+  );
+  const claims = {
+    ...(holdsForAll && users && { users: areRegionsAlike ? users : { ...users, regions: [] } }),
+    rowOf: newest.name,
+  };
   return renderLongLines(listRowLines(newest, row)).map((block, index) =>
     index === 0 ? withClaims(block, claims) : block,
   );

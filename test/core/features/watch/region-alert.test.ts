@@ -187,3 +187,15 @@ test('a row that shows the move of several applications claims nothing of their 
   expect(toClaims(undefined)).toContain('canWrite');
   expect(toClaims(toProgress(BEGUN, approvals))).not.toContain('canWrite');
 });
+
+test('a row of recovered applications claims only regions that hold for all of them', () => {
+  const users = summarizeUsers(placementOf());
+  const readRegions = (regions: readonly string[]) => {
+    const { blocks } = renderAlert(CONFIG, [
+      toMember('blog', { service: 'served', users }),
+      toMember('shop', { service: 'served', users: { ...users, regions } }),
+    ]);
+    return readRowClaims(JSON.parse(JSON.stringify(blocks)), 'shop')?.users?.regions;
+  };
+  expect([readRegions([HOME]), readRegions([HOME, APP.standby])]).toEqual([[HOME], []]);
+});
