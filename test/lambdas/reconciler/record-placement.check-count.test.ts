@@ -20,7 +20,8 @@ const PAUSED: NewEvent = {
 const VERIFIED: NewEvent = { type: 'step-done', by, data: { step: 'verify', outcome: 'done', detail: '' } };
 
 test.each([
-  ['runs', 1, [start('preflight')]],
+  ['has not begun', COUNTED_CHECKS, []],
+  ['runs', COUNTED_CHECKS, [start('preflight')]],
   ['is paused', COUNTED_CHECKS, [start('preflight'), PAUSED]],
   ['is past verify', COUNTED_CHECKS, [start('verify'), VERIFIED]],
 ])('served users of a move that %s get %i checks a minute', async (_, count, events) => {
