@@ -91,8 +91,9 @@ export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidenc
  * Returns whether the target fails significantly less often than the users' region, so that a move still helps. Ten
  * probes are rarely enough, so recent observations are included.
  */
-function isTargetBetter({ app, earlier, from, isSourceFlapping, placement, to }: Case): boolean {
-  if (isSourceFlapping) return false;
+function isTargetBetter({ app, earlier, from, isSourceFlapping, placement, to, users: usersNow }: Case): boolean {
+  // Samples of an outage that has ended are no reason to leave a region that passes.
+  if (isSourceFlapping || (usersNow.known && doChecksPass(usersNow.value))) return false;
   const samples = [...new Set([placement, ...(earlier?.placements ?? [])])].flatMap((seen) => {
     if (!(from in seen.regions && to in seen.regions)) return [];
     const [users, target] = [countUserChecks(seen, from), countTargetChecks(app, seen, to, earlier)];

@@ -232,3 +232,11 @@ test('a refused zone role objects only to a move home, and is not taken for an o
   expect(listSentences(HOME, STANDBY)).toEqual([]);
   expect(listSentences(STANDBY, HOME)).toEqual(['DNS was not checked, because Muster may not assume it']);
 });
+
+test('an outage that has ended does not make a partly failing target better than home', () => {
+  const earlier = {
+    passedWhilePassive: [STANDBY],
+    placements: Array.from({ length: 9 }, () => countedPlacement(0, 4)),
+  };
+  expect([10, 0].map((home) => listCodes(countedPlacement(home, 4), { earlier }))).toEqual([['target-fails'], []]);
+});

@@ -221,3 +221,15 @@ test('when home is impaired, retries Route 53 every 5 seconds, then every minute
     { every_s: 60 },
   ]);
 });
+
+test('home flaps if it passed the plan’s checks under an open alert, and fails again', () => {
+  const app = { ...shop(), verify: { ...shop().verify, needsWriter: false } };
+  const { plan, facts } = planInOutage(app, 10, 'healthy');
+  const users = { at: later(0), canWrite: 'unknown', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+  const listUnder = (isPartial: boolean) => {
+    const from = { plan, facts: { ...facts, users, alert: { since: later(-180), isPartial } } };
+    return listObjections(app, from, { ...countedPlacement(0, 4), at: later(110) });
+  };
+  // Under an alert about some users, the plan's checks may have passed by chance.
+  expect([listUnder(false), listUnder(true)]).toEqual([[expect.stringContaining('come and go')], []]);
+});
