@@ -9,6 +9,7 @@ import { readStandbyRegion } from '../config-file.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
 import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { exportEventsSince } from './export.ts';
+import { createProgressPrinter } from './progress.ts';
 import { createLedgerReader } from './read.ts';
 import { type VerificationResult, verifyAllStreams, verifyOperation } from './verify.ts';
 
@@ -115,7 +116,7 @@ async function verifyAndReport(location: LedgerLocation, operationId?: string): 
   try {
     verification =
       operationId === undefined
-        ? await verifyAllStreams(reader, location.region)
+        ? await verifyAllStreams(reader, location.region, createProgressPrinter())
         : await verifyOperation(reader, location.region, operationId);
   } catch (error) {
     console.log(`\nNOT CHECKED. ${formatReadFailure(error, location)}`);
@@ -137,23 +138,20 @@ async function verifyAndReport(location: LedgerLocation, operationId?: string): 
 const FIRST_RELEASED_EVENT_VERSION = 2;
 
 function formatVerification(
-  { streams, faults, foreignStreamCount, unverifiedReason }: VerificationResult,
+  { streams, faults, eventCount, highestEventVersion, foreignStreamCount, unverifiedReason }: VerificationResult,
   isSingleOperation: boolean,
 ): readonly string[] {
-  const eventCount = streams.reduce((sum, { records }) => sum + records.length, 0);
-  const newestEventLines = streams.map(({ name, records }) => {
-    const lastRecord = records.at(-1);
-    return `  ${name}: ${formatCount(records.length, 'event')}, the newest ${lastRecord?.event.type ?? 'none'} at ${lastRecord?.event.at ?? '-'}, MAC ${lastRecord?.mac ?? '-'}`;
-  });
+  const newestEventLines = streams.map(
+    ({ name, eventCount: count, newest }) =>
+      `  ${name}: ${formatCount(count, 'event')}, the newest ${newest.type} at ${newest.at}, MAC ${newest.mac}`,
+  );
   const countsText = `${formatCount(eventCount, 'event')} in ${formatCount(streams.length, 'stream')}`;
   const foreignStreamLines =
     foreignStreamCount === 0
       ? []
       : [`${foreignStreamCount} streams of another region were not checked: verify them there.`];
   // The table counts as pre-release only if all events are. A single old-version event among newer ones may be forged.
-  const isPreRelease =
-    eventCount > 0 &&
-    streams.every(({ records }) => records.every(({ event }) => !(event.v >= FIRST_RELEASED_EVENT_VERSION)));
+  const isPreRelease = eventCount > 0 && highestEventVersion < FIRST_RELEASED_EVENT_VERSION;
   const verdictText = isPreRelease
     ? `NOT CHECKED. This table has events from before the first release of Muster, which signed them otherwise, so nothing is known of changes. Muster reads them, and what it adds can be verified: name an operation of today.`
     : faults.length > 0

@@ -9,9 +9,9 @@ import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-ta
 /** The ledger, read with the caller's own credentials. */
 export interface LedgerReader {
   /** Returns the names of all streams that have at least one item in the table. */
-  listStreams(): Promise<readonly string[]>;
-  /** All items of a stream, in order; a consistent read. */
-  readItems(stream: string): Promise<readonly LedgerItem[]>;
+  listStreams(onPage: (itemCount: number) => void): Promise<readonly string[]>;
+  /** Yields all items of a stream in order, a page at a time, with consistent reads. */
+  readItems(stream: string): AsyncIterable<readonly LedgerItem[]>;
   /** Yields the items since `sinceTime` (UTC, ISO 8601) in batches. Each stream's items are consecutive and in order. */
   readItemsSince(sinceTime: string): AsyncIterable<readonly LedgerItem[]>;
   /** Verifies a record's MAC with KMS. Throws if the KMS call fails. */
@@ -28,37 +28,26 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
   const kms = new KMSClient(createCliClientConfig(region));
   const commonInput = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   return {
-    listStreams: async () => {
-      const items = await readAllPages((cursor) =>
-        dynamodb.send(new ScanCommand({ ...commonInput, ProjectionExpression: '#stream', ...cursor })),
-      );
-      return [...new Set(items.map((item) => item['stream']?.S ?? ''))].toSorted();
+    listStreams: async (onPage) => {
+      const names = new Set<string>();
+      const input = { ...commonInput, ProjectionExpression: '#stream' };
+      for await (const items of readPages((cursor) => dynamodb.send(new ScanCommand({ ...input, ...cursor })))) {
+        for (const { stream } of items) names.add(stream);
+        onPage(items.length);
+      }
+      return [...names].toSorted();
     },
-    readItems: async (stream) => {
+    readItems: (stream) => {
       const query = { KeyConditionExpression: '#stream = :s', ExpressionAttributeValues: { ':s': { S: stream } } };
-      const items = await readAllPages((cursor) =>
-        dynamodb.send(new QueryCommand({ ...commonInput, ...query, ...cursor })),
-      );
-      return items.map(toLedgerItem);
+      return readPages((cursor) => dynamodb.send(new QueryCommand({ ...commonInput, ...query, ...cursor })));
     },
-    readItemsSince: async function* (sinceTime) {
+    readItemsSince: (sinceTime) => {
       const sinceFilter = {
         FilterExpression: '#at >= :at',
         ExpressionAttributeNames: { '#at': 'at' },
         ExpressionAttributeValues: { ':at': { S: sinceTime } },
       };
-      let cursor: AttributeMap | undefined;
-      do {
-        const page = await dynamodb.send(
-          new ScanCommand({
-            ...commonInput,
-            ...sinceFilter,
-            ...(cursor === undefined ? {} : { ExclusiveStartKey: cursor }),
-          }),
-        );
-        yield (page.Items ?? []).map(toLedgerItem);
-        cursor = page.LastEvaluatedKey;
-      } while (cursor !== undefined);
+      return readPages((cursor) => dynamodb.send(new ScanCommand({ ...commonInput, ...sinceFilter, ...cursor })));
     },
     hasValidMac: (record) => verifyMac(kms, macKeyAlias, record),
     close: () => {
@@ -78,18 +67,16 @@ const toLedgerItem = ({ stream, seq, id, type, at, body, mac }: AttributeMap): L
   mac: mac?.S,
 });
 
-async function readAllPages(
+async function* readPages(
   readPage: (cursor: { ExclusiveStartKey?: AttributeMap }) => Promise<{
     readonly Items?: AttributeMap[] | undefined;
     readonly LastEvaluatedKey?: AttributeMap | undefined;
   }>,
-): Promise<readonly AttributeMap[]> {
-  const items: AttributeMap[] = [];
+): AsyncGenerator<readonly LedgerItem[]> {
   let nextKey: AttributeMap | undefined;
   do {
     const page = await readPage(nextKey === undefined ? {} : { ExclusiveStartKey: nextKey });
-    items.push(...(page.Items ?? []));
+    yield (page.Items ?? []).map(toLedgerItem);
     nextKey = page.LastEvaluatedKey;
   } while (nextKey !== undefined);
-  return items;
 }

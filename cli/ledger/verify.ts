@@ -1,18 +1,41 @@
 import { createStreamNames, isOperationStream, parseStream, type StreamKind } from '../../core/base/streams.ts';
-import { auditCrossReferences, auditStreamItems, type StreamAudit } from '../../core/engine/audit.ts';
+import { auditCrossReferences, auditStreamItems } from '../../core/engine/audit.ts';
 import type { LedgerRecord } from '../../core/engine/ledger.ts';
 import { describeAwsError } from '../aws-account.ts';
 import type { LedgerReader } from './read.ts';
 
+type Reader = Pick<LedgerReader, 'listStreams' | 'readItems' | 'hasValidMac'>;
+
+/** Grows during a verification. It keeps no records, because a ledger of some years does not fit into memory. */
 export interface VerificationResult {
-  readonly streams: readonly { readonly name: string; readonly records: readonly LedgerRecord[] }[];
+  readonly streams: {
+    readonly name: string;
+    readonly eventCount: number;
+    readonly newest: { readonly type: string; readonly at: string; readonly mac: string };
+  }[];
   /** A message for each fault, beginning with the name of its stream. */
-  readonly faults: readonly string[];
+  readonly faults: string[];
+  eventCount: number;
+  highestEventVersion: number;
   /** The number of streams that another region's Muster writes. They must be verified in that region. */
-  readonly foreignStreamCount: number;
+  foreignStreamCount: number;
   /** The reason why the MACs could not be verified, or undefined if they were. */
-  readonly unverifiedReason: string | undefined;
+  unverifiedReason?: string;
 }
+
+interface Verification {
+  readonly reader: Reader;
+  readonly result: VerificationResult;
+  onPage?(): void;
+}
+
+const createResult = (): VerificationResult => ({
+  streams: [],
+  faults: [],
+  eventCount: 0,
+  highestEventVersion: 0,
+  foreignStreamCount: 0,
+});
 
 /** The number of parallel VerifyMac calls. The limit is a laptop's connections, as KMS allows a far higher rate. */
 const MAC_BATCH_SIZE = 16;
@@ -28,107 +51,106 @@ const READ_ORDER = ['view', 'op', 'vote', 'abort'] as const satisfies readonly S
  * event of the operation.
  */
 export async function verifyOperation(
-  reader: LedgerReader,
+  reader: Reader,
   region: string,
   id: string,
 ): Promise<VerificationResult | undefined> {
-  const audit = await auditOperation(reader, region, id);
-  if (audit.streams.length === 0) return undefined;
-  const firstEvent = audit.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]?.event;
-  const application = firstEvent?.type === 'operation-drafted' ? firstEvent.data.application : undefined;
-  const lockAudit =
-    application === undefined ? EMPTY_AUDIT : await auditStream(reader, createStreamNames(region).app(application));
-  return verifyMacs(reader, [lockAudit, audit], 0);
+  const result = createResult();
+  const [first] = await verifyOperationStreams({ reader, result }, region, id);
+  if (result.streams.length === 0) return undefined;
+  const operationStreams = result.streams.splice(0);
+  if (first?.event.type === 'operation-drafted')
+    await verifyStream({ reader, result }, createStreamNames(region).app(first.event.data.application));
+  return { ...result, streams: [...result.streams, ...operationStreams] };
 }
 
-export async function verifyAllStreams(reader: LedgerReader, region: string): Promise<VerificationResult> {
-  const names = await reader.listStreams();
-  const parsedStreams = names.map((name) => ({ name, stream: parseStream(name) }));
-  const regionStreams = parsedStreams.filter(({ stream }) => stream?.region === region);
-  const unknownStreams = parsedStreams.filter(({ stream }) => stream === undefined);
-  const otherAudits: AuditResult[] = [];
-  for (const { name, stream } of regionStreams)
-    if (stream !== undefined && !isOperationStream(stream.kind)) otherAudits.push(await auditStream(reader, name));
-  const startedIds = otherAudits.flatMap(({ streams }) =>
-    streams.flatMap(({ records }) => records.flatMap(listStartedOperationIds)),
-  );
-  const idsWithStream = regionStreams.flatMap(({ stream }) =>
-    stream !== undefined && isOperationStream(stream.kind) ? [stream.name] : [],
-  );
-  const operationAudits: AuditResult[] = [];
-  for (const id of new Set([...startedIds, ...idsWithStream]))
-    operationAudits.push(await auditOperation(reader, region, id));
-  const unknownStreamFaults = unknownStreams.map(({ name }) => `${name}: no stream of Muster's is called that`);
-  const audits = [...otherAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
-  return verifyMacs(reader, audits, parsedStreams.length - regionStreams.length - unknownStreams.length);
-}
-
-interface AuditResult {
-  readonly streams: VerificationResult['streams'];
-  readonly faults: readonly string[];
-}
-const EMPTY_AUDIT: AuditResult = { streams: [], faults: [] };
-
-const listStartedOperationIds = ({ event }: LedgerRecord): readonly string[] =>
-  event.type === 'operation-started' ? [event.data.operation] : [];
-
-async function auditStream(reader: LedgerReader, name: string): Promise<AuditResult> {
-  const { records, faults } = auditStreamItems(await reader.readItems(name));
-  return { streams: [{ name, records }], faults };
-}
-
-/** Reads and checks an operation's streams. Also reports missing events that another stream refers to. */
-async function auditOperation(reader: LedgerReader, region: string, id: string): Promise<AuditResult> {
-  const streamNames = createStreamNames(region);
-  const auditsByKind = new Map<StreamKind, StreamAudit>();
-  for (const kind of READ_ORDER)
-    auditsByKind.set(kind, auditStreamItems(await reader.readItems(streamNames[kind](id))));
-  const getRecords = (kind: StreamKind): readonly LedgerRecord[] => auditsByKind.get(kind)?.records ?? [];
-  const faults = [...auditsByKind.values()].flatMap((audit) => audit.faults);
-  const streams = READ_ORDER.flatMap((kind) =>
-    getRecords(kind).length === 0 ? [] : [{ name: streamNames[kind](id), records: getRecords(kind) }],
-  );
-  // If a stream is damaged, skip the cross-reference check, which would only report consequences of that damage.
-  if (faults.length > 0) return { streams, faults };
-  const crossReferenceFaults = auditCrossReferences(id, streamNames, {
-    op: getRecords('op'),
-    vote: getRecords('vote'),
-    abort: getRecords('abort'),
-    view: getRecords('view'),
-  });
-  return { streams, faults: crossReferenceFaults };
-}
-
-async function verifyMacs(
-  reader: LedgerReader,
-  audits: readonly AuditResult[],
-  foreignStreamCount: number,
+/** Calls `onProgress` after each page. No event is checked until all are found. */
+export async function verifyAllStreams(
+  reader: Reader,
+  region: string,
+  onProgress?: (checkedCount: number, foundCount: number) => void,
 ): Promise<VerificationResult> {
-  const streams = audits.flatMap((result) => result.streams);
-  const faults = audits.flatMap((result) => result.faults);
-  const records = streams.flatMap((stream) => stream.records);
-  const signatureFaults: string[] = [];
+  const result = createResult();
+  let foundCount = 0;
+  const verification = { reader, result, onPage: () => onProgress?.(result.eventCount, foundCount) };
+  const names = await reader.listStreams((itemCount) => {
+    foundCount += itemCount;
+    verification.onPage();
+  });
+  const operationIds = new Set<string>();
+  const noteStart = ({ event }: LedgerRecord): void => {
+    if (event.type === 'operation-started') operationIds.add(event.data.operation);
+  };
+  for (const name of names) {
+    const stream = parseStream(name);
+    if (stream === undefined) result.faults.push(`${name}: no stream of Muster's is called that`);
+    else if (stream.region !== region) result.foreignStreamCount += 1;
+    else if (isOperationStream(stream.kind)) operationIds.add(stream.name);
+    else await verifyStream(verification, name, noteStart);
+  }
+  for (const id of operationIds) await verifyOperationStreams(verification, region, id);
+  return result;
+}
+
+/** Checks a stream's chain and MACs, a page at a time. Returns whether the chain is whole. */
+async function verifyStream(
+  verification: Verification,
+  name: string,
+  onRecord?: (record: LedgerRecord) => void,
+): Promise<boolean> {
+  const { reader, result } = verification;
+  const countBefore = result.eventCount;
+  let last: LedgerRecord | undefined;
+  let isWhole = true;
+  for await (const items of reader.readItems(name)) {
+    const { records, faults } = auditStreamItems(items, last);
+    // Later faults of a chain may only be consequences of the first.
+    if (isWhole) result.faults.push(...faults);
+    isWhole &&= faults.length === 0;
+    await verifyMacs(verification, records);
+    for (const record of records) {
+      if (record.event.v > result.highestEventVersion) result.highestEventVersion = record.event.v;
+      onRecord?.(record);
+      last = record;
+    }
+    result.eventCount += records.length;
+    verification.onPage?.();
+  }
+  if (last !== undefined) {
+    const newest = { type: last.event.type, at: last.event.at, mac: last.mac };
+    result.streams.push({ name, eventCount: result.eventCount - countBefore, newest });
+  }
+  return isWhole;
+}
+
+/** Checks an operation's streams, also for missing events that another one refers to. Returns the records of op#. */
+async function verifyOperationStreams(
+  verification: Verification,
+  region: string,
+  id: string,
+): Promise<readonly LedgerRecord[]> {
+  const names = createStreamNames(region);
+  const records: Record<(typeof READ_ORDER)[number], LedgerRecord[]> = { view: [], op: [], vote: [], abort: [] };
+  let areWhole = true;
+  for (const kind of READ_ORDER)
+    if (!(await verifyStream(verification, names[kind](id), (record) => records[kind].push(record)))) areWhole = false;
+  // If a stream is damaged, skip the cross-reference check, which would only report consequences of that damage.
+  if (areWhole) verification.result.faults.push(...auditCrossReferences(id, names, records));
+  return records.op;
+}
+
+async function verifyMacs({ reader, result }: Verification, records: readonly LedgerRecord[]): Promise<void> {
+  if (result.unverifiedReason !== undefined) return;
   try {
     for (let offset = 0; offset < records.length; offset += MAC_BATCH_SIZE) {
       const batch = records.slice(offset, offset + MAC_BATCH_SIZE);
       const macResults = await Promise.all(batch.map((record) => reader.hasValidMac(record)));
       for (const [index, { event }] of batch.entries()) {
         if (macResults[index] !== true)
-          signatureFaults.push(`${event.stream}: event ${event.seq} was not signed with Muster's key`);
+          result.faults.push(`${event.stream}: event ${event.seq} was not signed with Muster's key`);
       }
     }
   } catch (error) {
-    return {
-      streams,
-      faults: [...faults, ...signatureFaults],
-      foreignStreamCount,
-      unverifiedReason: describeAwsError(error).text,
-    };
+    result.unverifiedReason = describeAwsError(error).text;
   }
-  return {
-    streams,
-    faults: [...faults, ...signatureFaults],
-    foreignStreamCount,
-    unverifiedReason: undefined,
-  };
 }

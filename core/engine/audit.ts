@@ -18,20 +18,20 @@ export interface LedgerItem {
 }
 
 /** The readable records of a stream, and the faults that can be detected without the KMS key. */
-export interface StreamAudit {
+interface StreamAudit {
   readonly records: readonly LedgerRecord[];
   readonly faults: readonly string[];
 }
 
-/** Parses the items of one stream, which must be in order, and checks their chain. */
-export function auditStreamItems(items: readonly LedgerItem[]): StreamAudit {
+/** Parses the items of one stream, which must be in order, and checks their chain from `previous` on. */
+export function auditStreamItems(items: readonly LedgerItem[], previous?: LedgerRecord): StreamAudit {
   const records: LedgerRecord[] = [];
   for (const item of items) {
     const parsed = parseLedgerItem(item);
     if (!parsed.ok) return { records, faults: [`${item.stream}: event ${item.seq} ${parsed.failure}`] };
     records.push(parsed.value);
   }
-  const chainFault = describeChainFault(records);
+  const chainFault = describeChainFault(records, previous);
   return { records, faults: chainFault === undefined ? [] : [chainFault] };
 }
 

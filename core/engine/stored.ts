@@ -17,12 +17,13 @@ export interface ChainFault {
 }
 
 /** Returns the first fault in one stream's records, which are in order. Checking the MACs needs the key. */
-export function findChainFault(records: readonly LedgerRecord[]): ChainFault | undefined {
-  let expectedMac = '';
+export function findChainFault(records: readonly LedgerRecord[], previous?: LedgerRecord): ChainFault | undefined {
+  let expectedMac = previous?.mac ?? '';
+  const firstSeq = (previous?.event.seq ?? 0) + 1;
   for (const [index, record] of records.entries()) {
     const { stream, seq, prev: previousMac } = record.event;
     if (stream !== records[0]?.event.stream) return { stream, seq, fault: 'of-another-stream' };
-    if (seq !== index + 1) return { stream, seq: index + 1, fault: 'missing' };
+    if (seq !== firstSeq + index) return { stream, seq: firstSeq + index, fault: 'missing' };
     if (previousMac !== expectedMac) return { stream, seq, fault: 'not-chained' };
     if (!matchesSignedBody(record)) return { stream, seq, fault: 'not-as-signed' };
     expectedMac = record.mac;
@@ -30,8 +31,8 @@ export function findChainFault(records: readonly LedgerRecord[]): ChainFault | u
   return undefined;
 }
 
-export function describeChainFault(records: readonly LedgerRecord[]): string | undefined {
-  const chainFault = findChainFault(records);
+export function describeChainFault(records: readonly LedgerRecord[], previous?: LedgerRecord): string | undefined {
+  const chainFault = findChainFault(records, previous);
   return chainFault && `${chainFault.stream}: event ${chainFault.seq} ${CHAIN_FAULT_TEXTS[chainFault.fault]}`;
 }
 

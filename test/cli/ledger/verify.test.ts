@@ -1,0 +1,39 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { createProgressPrinter } from '../../../cli/ledger/progress.ts';
+import { verifyAllStreams } from '../../../cli/ledger/verify.ts';
+import { memoryLedger } from '../../lambdas/memory-ledger.ts';
+
+test.each([
+  [0, []],
+  [2, ['drill#us-west-2#self-test: event 2 is missing']],
+])('verify checks each page before it reads the next, and prints its progress (gap at %i)', async (gap, faults) => {
+  const ledger = memoryLedger({ now: () => '2026-11-20T03:00:00.000Z' });
+  const stream = ledger.drill('self-test');
+  const records = Array.from({ length: 4 }, () =>
+    ledger.put(stream, { type: 'command-arrived', by: 'muster', data: {} }),
+  ).filter(({ event }) => event.seq !== gap);
+  const steps: string[] = [];
+  const print = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  vi.spyOn(Date, 'now').mockImplementation(() => steps.length * 2000);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const result = await verifyAllStreams(
+    {
+      listStreams: async (onPage) => {
+        onPage(4);
+        return [stream];
+      },
+      readItems: async function* () {
+        for (const { event, body, mac } of records) {
+          steps.push('read');
+          yield [{ ...event, body, mac }];
+        }
+      },
+      hasValidMac: async () => steps.push('check') > 0,
+    },
+    'us-west-2',
+    createProgressPrinter(),
+  );
+  expect(result).toMatchObject({ faults, eventCount: records.length });
+  expect(steps).toEqual(records.flatMap(() => ['read', 'check']));
+  expect(print).toHaveBeenNthCalledWith(1, 'Checked 2 of about 4 events.');
+});
