@@ -3,6 +3,20 @@ import { MAX_REASON_LENGTH } from '../base/reason-length.ts';
 import { truncateText } from '../base/shorten.ts';
 import type { LedgerEvent, PersonLock } from './ledger.ts';
 
+declare module './ledger.ts' {
+  interface EventData {
+    /** lock#: a person locked the application. `command` is Slack's id of the command, used to ignore duplicate deliveries. */
+    'lock-set': { readonly reason: string; readonly command: string };
+    /** lock#: a lock was removed. `of` is the person who had set it. */
+    'lock-lifted': { readonly of: string; readonly command: string };
+    /**
+     * lock#: the operation has passed the lock check, so later locks do not block it. `override` is null if nothing was
+     * locked.
+     */
+    'lock-passed': { readonly operation: string; readonly override: LockOverride | null };
+  }
+}
+
 /**
  * Returns the locks in force, oldest first, from the events of lock#. Each person has at most one. A new lock replaces
  * the old one, which is also how people keep a lock after a reminder.

@@ -1,9 +1,10 @@
 import { type EventData, type LockOverride, type PersonLock, toEvents } from '../../core/engine/ledger.ts';
 import { listActiveLocks } from '../../core/engine/person-locks.ts';
 import type { Ledger } from '../engine/ledger.ts';
+import { readLiveRecords } from '../engine/live-records.ts';
 
 export const loadActiveLocks = async (ledger: Ledger, application: string): Promise<readonly PersonLock[]> =>
-  listActiveLocks(toEvents(await ledger.read(ledger.lock(application))));
+  listActiveLocks(toEvents(await readLiveRecords(ledger, ledger.lock(application))));
 
 /** A requester's override of `/dr lock`. It covers the locks that the requester saw, up to sequence number `seq`. */
 export interface LockOverrideInput {

@@ -6,6 +6,7 @@ import type { VerdictRecords } from '../../../core/engine/verdict/verdict.ts';
 import { isPassedDrill } from '../../../core/features/reminders/open-issues.ts';
 import type { StatusLedgerRecords } from '../../../core/features/status/ledger-records.ts';
 import type { Ledger } from '../../engine/ledger.ts';
+import { readLiveRecords } from '../../engine/live-records.ts';
 import { loadBackToPassedDrill } from '../reminders/passed-drill.ts';
 
 /**
@@ -19,7 +20,7 @@ export async function loadStatusRecords(
   pendingVerdictRecords: Promise<VerdictRecords>,
 ): Promise<StatusLedgerRecords> {
   const [drillRecords, verdictRecords, recentOperations] = await Promise.all([
-    ledger.read(ledger.drill(application)),
+    readLiveRecords(ledger, ledger.drill(application)),
     pendingVerdictRecords,
     pendingOperations,
   ]);

@@ -5,6 +5,7 @@ import { type Maintenance, mayNeededRegionBeLost } from '../../../core/features/
 import type { Placement } from '../../../core/plan/placement.ts';
 import { logError } from '../../base/log.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
+import { readLiveRecords } from '../../engine/live-records.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { WatchTarget } from './watch-target.ts';
 
@@ -25,7 +26,7 @@ export async function loadMaintenance(
 }
 
 async function readMuteAndLock({ ledger, name }: WatchTarget): Promise<Pick<Maintenance, 'mute' | 'lock'>> {
-  const events = toEvents(await ledger.read(ledger.lock(name)));
+  const events = toEvents(await readLiveRecords(ledger, ledger.lock(name)));
   const now = new Date().toISOString();
   const mayBeMuted = findActiveMute(events, [], now) !== undefined;
   const operations = mayBeMuted ? (await loadOperationsBackTo(ledger, name)).operations : [];

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
+import { listLiveSeqs } from '../../../core/engine/live-events.ts';
+import { readLiveRecords } from '../../../lambdas/engine/live-records.ts';
+import { memoryLedger } from '../memory-ledger.ts';
+
+const EVENTS = [
+  ['live', 'lock-set', { reason: 'forgotten' }, 'bo'],
+  ['over', 'lock-set', { reason: 'a migration' }],
+  ['over', 'lock-lifted', { of: 'ana' }],
+  ['over', 'mute-set', {}],
+  ['live', 'mute-set', {}],
+  ['live', 'follow-up-dismissed', { kind: 'code' }],
+  ['live', 'finding-opened', { finding: 'a' }],
+  ['over', 'finding-assigned', { finding: 'a' }],
+  ['live', 'finding-assigned', { finding: 'a' }],
+  ['over', 'finding-opened', { finding: 'b' }],
+  ['over', 'finding-closed', { finding: 'b' }],
+  ['live', 'reminder-begun', { about: ['rehearsal:first'] }],
+  ['over', 'reminder-begun', { about: ['rehearsal:first'] }],
+  ['over', 'reminder-snoozed', {}],
+  ['live', 'rehearsal-planned', {}],
+] as const;
+
+test('old events are read while they have an effect, and all are read if the newest lists none', async () => {
+  const ledger = memoryLedger({ now: () => '2026-11-20T03:00:00.000Z' });
+  const stream = ledger.lock('shop');
+  const pass = { type: 'lock-passed', by: 'ana', data: { operation: 'drill-shop-1', override: null } } as const;
+  for (const [, type, data, by = 'ana'] of EVENTS) ledger.put(stream, { type, by, data } as NewEvent);
+  for (let count = 0; count < 100; count += 1) ledger.put(stream, pass);
+  const all = await ledger.read(stream);
+  expect(await readLiveRecords(ledger, stream)).toEqual(all);
+
+  const listing = { ...pass, liveSeqs: listLiveSeqs(toEvents(all)) };
+  ledger.put(stream, listing);
+  expect((await readLiveRecords(ledger, stream)).slice(0, -25)).toEqual(
+    all.filter((_, index) => EVENTS[index]?.[0] === 'live'),
+  );
+});
