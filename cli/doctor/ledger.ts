@@ -8,13 +8,16 @@ import { DEPLOY_COMMAND, type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_A
 import { bad, type DoctorFinding, type DoctorProblem, ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
+/** A deployment does not undo changes that were made outside CloudFormation. */
+const RECONNECT_ADVICE = 'connect the stream by hand: docs/reference/ledger.md, section "Repair the ledger"';
 
-/** Starts the checks of the ledger: its table, its backups, its signing key, and its stream to the function `notify`. */
+/** Starts the checks of the ledger: its table, its backups, its signing key, and its stream to `notify` and `archive`. */
 export const startLedgerChecks = (deployment: DeploymentTarget): PendingChecks => [
   checkTable(deployment),
   checkBackups(deployment),
   checkMacKey(deployment),
-  checkNotifyMapping(deployment),
+  checkMapping(deployment, 'notify', 'Slack shows no progress; operations run all the same'),
+  checkMapping(deployment, 'archive', 'new events are not archived, and changes of the ledger are not noticed'),
 ];
 
 function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
@@ -46,7 +49,7 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
             bad(AREA, {
               what: `the ledger ${table} has no stream of new and old images`,
               means: 'Slack messages are not updated, and changes of the ledger are not noticed',
-              todo: DEPLOY_COMMAND,
+              todo: RECONNECT_ADVICE,
             }),
           ]),
     ],
@@ -107,24 +110,33 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
   });
 }
 
-function checkNotifyMapping({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const FunctionName = getDeployedNames(prefix).getFunctionName('notify');
+function checkMapping(
+  { prefix, region }: DeploymentTarget,
+  name: 'notify' | 'archive',
+  means: string,
+): Promise<readonly DoctorFinding[]> {
+  const FunctionName = getDeployedNames(prefix).getFunctionName(name);
+  const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   const lambda = new LambdaClient(createCliClientConfig(region));
   return runAwsCheck({
     area: AREA,
     resource: `stream mapping of ${FunctionName}`,
     region,
     action: 'lambda:ListEventSourceMappings',
-    read: () => lambda.send(new ListEventSourceMappingsCommand({ FunctionName })),
-    evaluate: ({ EventSourceMappings: mappings }) => {
-      const state = mappings?.[0]?.State;
-      if (state === 'Enabled') return [ok(AREA, "the ledger's stream reaches notify")];
-      const problem = {
-        what: `the ledger's stream does not reach notify (${state ?? 'no mapping'})`,
-        means: 'Slack shows no progress; operations run all the same',
-        todo: DEPLOY_COMMAND,
-      };
-      return [state === undefined ? bad(AREA, problem) : warn(AREA, problem)];
+    read: () =>
+      Promise.all([
+        lambda.send(new ListEventSourceMappingsCommand({ FunctionName })),
+        // checkTable reports why the table cannot be read.
+        dynamodb.send(new DescribeTableCommand({ TableName: getDeployedNames(prefix).table })).catch(() => undefined),
+      ]),
+    evaluate: ([{ EventSourceMappings: mappings = [] }, description]) => {
+      if (description === undefined) return [];
+      const mapping = mappings.find(({ EventSourceArn }) => EventSourceArn === description.Table?.LatestStreamArn);
+      if (mapping?.State === 'Enabled') return [ok(AREA, `the ledger's stream reaches ${name}`)];
+      const cause = mapping?.State ?? (mappings.length === 0 ? 'no mapping' : 'its mapping reads an earlier stream');
+      const what = `the ledger's stream does not reach ${name} (${cause})`;
+      if (mapping === undefined) return [bad(AREA, { what, means, todo: RECONNECT_ADVICE })];
+      return [warn(AREA, { what, means, todo: `enable the trigger of ${FunctionName} in the Lambda console` })];
     },
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
