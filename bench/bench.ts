@@ -13,7 +13,8 @@ import { ordersText, plannedOrders } from './orders.ts';
 import { formatPage, measurePage } from './page.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
-const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote|scale [--json]
+const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]
+       npm run -s bench -- scale [fleet] [audit] [list] [aged] [--json]
        npm run -s bench -- lambda [CASE ...] [--json]
 A case is [promote:|readiness:]APPLICATIONSxENTRANCES[@MAX_MEMORY_MB], such as 36x6 or promote:2x1@512.`;
 const ROUNDS = 45;
@@ -74,6 +75,11 @@ async function measured(
     if (results.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
     return json ? JSON.stringify(results) : formatResults(results);
   }
+  if (what === 'scale') {
+    // CDK takes seconds to load, and only this benchmark needs it.
+    const { runScale } = await import('./scale.ts');
+    return runScale(operands, json);
+  }
   if (operands.length > 0) return undefined;
   if (what === 'cold-start') {
     const result = await coldStart(ROUNDS);
@@ -98,12 +104,6 @@ async function measured(
   if (what === 'promote') {
     const rows = await comparePromotes(Array.from({ length: 10 }, (_, nth) => String(nth + 1)));
     return json ? JSON.stringify(rows) : formatPromotes(rows);
-  }
-  if (what === 'scale') {
-    // CDK takes seconds to load, and only this benchmark needs it.
-    const { formatScale, measureScale } = await import('./scale.ts');
-    const rows = await measureScale([3, 30, 100]);
-    return json ? JSON.stringify(rows) : formatScale(rows);
   }
   return undefined;
 }

@@ -5,25 +5,49 @@ import { loadArtifacts } from '../cli/artifacts.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { requireWithinTemplateLimits } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
+import { formatAged, measureAged } from './aged/measure.ts';
 import { type AuditLoad, measureAudit, UNRELATED_RECORDS } from './audit.ts';
 import { buildFleet } from './fleet.ts';
 import { type FleetRun, type FunctionLoad, runFleet } from './fleet-run.ts';
+import { createLineFormatter } from './lines.ts';
+import { formatLists, measureList } from './list.ts';
 
 interface ScaleRow extends FleetRun {
   readonly applications: number;
   readonly template_bytes: number;
-  readonly audit: AuditLoad;
 }
 
-export async function measureScale(counts: readonly number[]): Promise<readonly ScaleRow[]> {
-  const rows: ScaleRow[] = [];
-  for (const applications of counts) {
-    const audit = await measureAudit(applications);
-    const config = buildFleet(applications);
-    const { world: _, ...run } = await runFleet(config);
-    rows.push({ applications, template_bytes: await measureTemplate_bytes(config), ...run, audit });
-  }
+const COUNTS = [3, 30, 100];
+
+const PARTS: Readonly<Record<string, () => Promise<readonly [figures: unknown, text: string]>>> = {
+  fleet: () => measureEach(measureFleet).then((rows) => [rows, formatFleets(rows)]),
+  audit: () => measureEach(measureAudit).then((rows) => [rows, formatAudits(rows)]),
+  list: () => measureEach(measureList).then((rows) => [rows, formatLists(rows)]),
+  aged: () => measureAged(20, 3 * 365).then((row) => [row, formatAged(row)]),
+};
+
+/** Runs the named parts, or else all. Returns undefined if a name is unknown. */
+export async function runScale(names: readonly string[], isJson: boolean): Promise<string | undefined> {
+  if (!names.every((name) => Object.hasOwn(PARTS, name))) return undefined;
+  const figures: Record<string, unknown> = {};
+  const texts: Record<string, string> = {};
+  for (const [name, measure] of Object.entries(PARTS))
+    if (names.length === 0 || names.includes(name)) [figures[name], texts[name]] = await measure();
+  return isJson ? JSON.stringify(figures) : Object.values(texts).join('\n\n');
+}
+
+async function measureEach<Row>(
+  measure: (count: number) => Promise<Row>,
+): Promise<readonly (Row & { applications: number })[]> {
+  const rows = [];
+  for (const applications of COUNTS) rows.push({ ...(await measure(applications)), applications });
   return rows;
+}
+
+async function measureFleet(applications: number): Promise<ScaleRow> {
+  const config = buildFleet(applications);
+  const { world: _, ...run } = await runFleet(config);
+  return { applications, template_bytes: await measureTemplate_bytes(config), ...run };
 }
 
 /** Returns the size of the stack Muster. Throws TemplateLimitError if AWS would refuse any stack. */
@@ -41,9 +65,8 @@ export async function measureTemplate_bytes(config: Config): Promise<number> {
   }
 }
 
-export function formatScale(rows: readonly ScaleRow[]): string {
-  const formatLine = (title: string, getCell: (row: ScaleRow) => number | undefined): string =>
-    title.padEnd(46) + rows.map((row) => (getCell(row)?.toLocaleString('en-US') ?? '-').padStart(10)).join('');
+function formatFleets(rows: readonly ScaleRow[]): string {
+  const formatLine = createLineFormatter(rows);
   const formatPhase = (phase: 'quiet' | 'homeLost'): readonly string[] => [
     ...(rows.at(-1)?.[phase] ?? []).flatMap(({ name, limit_s }) => {
       const find = (row: ScaleRow): FunctionLoad | undefined => row[phase].find((load) => load.name === name);
@@ -68,11 +91,17 @@ export function formatScale(rows: readonly ScaleRow[]): string {
     formatLine('  outages that the watch found', (row) => row.outagesFound),
     formatLine('  the last of them after, s', (row) => row.lastFoundAfter_s),
     formatLine('  alerts in Slack after 4 minutes', (row) => row.alertsPosted),
+  ].join('\n');
+}
+
+function formatAudits(rows: readonly AuditLoad[]): string {
+  const formatLine = createLineFormatter(rows);
+  return [
     `muster audit, in real time, beside ${UNRELATED_RECORDS.toLocaleString('en-US')} unrelated DNS records`,
-    formatLine('  applications that it found ready', ({ audit }) => audit.ready),
-    formatLine('  calls', ({ audit }) => audit.calls),
-    formatLine('  throttled calls', ({ audit }) => audit.throttledCalls),
-    formatLine('  duration, s', ({ audit }) => audit.took_s),
-    formatLine('  peak memory, MB (target 500)', ({ audit }) => audit.memory_mb),
+    formatLine('  applications that it found ready', (audit) => audit.ready),
+    formatLine('  calls', (audit) => audit.calls),
+    formatLine('  throttled calls', (audit) => audit.throttledCalls),
+    formatLine('  duration, s', (audit) => audit.took_s),
+    formatLine('  peak memory, MB (target 500)', (audit) => audit.memory_mb),
   ].join('\n');
 }
