@@ -22,8 +22,10 @@ export const listLiveSeqs = (events: readonly LedgerEvent[]): readonly number[] 
 
 function listRecentDismissals(events: readonly LedgerEvent[]): readonly LedgerEvent[] {
   const dismissals = events.filter((event) => event.type === 'follow-up-dismissed');
-  const groups = Map.groupBy(dismissals, ({ data }) => data.kind);
-  return [...groups.values()].flatMap((group) => group.slice(-MAX_DISMISSALS_PER_KIND));
+  const kinds = new Set(dismissals.map(({ data }) => data.kind));
+  return [...kinds].flatMap((kind) =>
+    dismissals.filter(({ data }) => data.kind === kind).slice(-MAX_DISMISSALS_PER_KIND),
+  );
 }
 
 /** Returns the opening and the last assignment of each open finding. */

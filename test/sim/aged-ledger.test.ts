@@ -21,8 +21,8 @@ const countItems = (sample: Sample, days: number): Promise<Record<string, number
       await world.clock.sleep(30_000);
       const own = reads.filter(({ by }) => by === `muster-${name}`);
       expect(own.length, title).toBeGreaterThan(0);
-      for (const [kind, items] of Map.groupBy(own, ({ stream }) => stream.split('#')[0]))
-        counts[`${title}: ${kind}`] = items.length;
+      for (const key of own.map(({ stream }) => `${title}: ${stream.split('#')[0]}`))
+        counts[key] = (counts[key] ?? 0) + 1;
     };
     await leaveOnlySchedule(world, 'none');
     // The first runs build the index.

@@ -97,9 +97,9 @@ describe('availability monitoring over many runs', () => {
 
   test('a mute that cannot be read stops no page', async () => {
     mute(60);
-    const read = ledger.read.bind(ledger);
-    vi.spyOn(ledger, 'read').mockImplementation((stream) =>
-      stream === ledger.lock('shop') ? Promise.reject(new Error('denied')) : read(stream),
+    const read = ledger.readNewest.bind(ledger);
+    vi.spyOn(ledger, 'readNewest').mockImplementation((stream, ...rest) =>
+      stream === ledger.lock('shop') ? Promise.reject(new Error('denied')) : read(stream, ...rest),
     );
     expect(await runAt(0, 503)).toEqual([1, 1]);
   });
