@@ -38,8 +38,8 @@ async function measureTimes(world: World, history: History): Promise<Times> {
   ageTable(world, history);
   ageArchive(world, history);
   await leaveOnlySchedule(world, 'none');
-  // The reconciler builds the indexes that it would have kept over the years.
-  for (let run = 0; run < 3; run += 1) await invoke(world, 'reconciler');
+  // These runs build the indexes and the drill results, which Muster would have kept over the years.
+  for (const name of ['reconciler', 'reconciler', 'reconciler', 'readiness']) await invoke(world, name);
   await clock.sleep(120_000);
   chargeCpuByMemory(world.lambda.conditions);
   const status_ms = (await measureCommand(world, `/dr status ${FIRST_APP}`)).took_ms;

@@ -25,8 +25,8 @@ const countItems = (sample: Sample, days: number): Promise<Record<string, number
         counts[key] = (counts[key] ?? 0) + 1;
     };
     await leaveOnlySchedule(world, 'none');
-    // The first runs build the index.
-    for (let run = 0; run < 2; run += 1) await invoke(world, 'reconciler');
+    // These runs build the index and the drill results, which Muster would have kept over the years.
+    for (const name of ['reconciler', 'reconciler', 'readiness']) await invoke(world, name);
     await count('reconciler', 'reconciler');
     await count('quiet watch', 'watch');
     await count('status', 'command', () => world.person(ANA).type(`/dr status ${FIRST_APP}`));
