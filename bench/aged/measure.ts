@@ -58,7 +58,7 @@ export function formatAged(aged: AgedRow): string {
   const formatLine = createLineFormatter([aged]);
   return [
     formatLine(`${aged.applications} applications after ${aged.days} days, events`, (row) => row.events),
-    formatLine('  the watch's last page, ms after its start', (row) => row.page_ms),
+    formatLine('  last page after home is lost, ms', (row) => row.page_ms),
     formatLine('  status of one application, ms', (row) => row.status_ms),
     formatLine('  list of all, ms', (row) => row.list_ms),
     formatLine("  the archive's comparison, ms", (row) => row.archive_ms),
