@@ -110,22 +110,29 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
   },
 
   /** After 6 minutes of outage with no operation that could end it, the newest message about users says so. */
-  'outage-is-told': ({ stage, app, posts, fail, countMinutes }) => ({
-    onSample: ({ isDown, routedTo, users }, operation) => {
-      const isAlone = app.config.watch && isDown && !canMoveUsers(operation) && !stage.isHindered('slack', 'observing');
-      if (countMinutes(isAlone) <= 6) return;
-      // People read the channel from below: an edit of an older message is no news.
-      const messages = new Map(posts.filter(({ isInChannel }) => isInChannel).map((one) => [one.id, one]));
-      const isDoubtEnough = doOnlyWritesFail(stage, { routedTo });
-      const newest = [...messages.values()].findLast(
-        ({ claims, doubtsWrites }) => claims.users !== undefined || (isDoubtEnough && doubtsWrites),
-      );
-      if (newest !== undefined && newest.claims.users?.canWrite !== 'all') return;
-      fail(
-        `users meet ${users}, and ${newest ? 'the newest message says that they are served' : 'no message says so'}`,
-      );
-    },
-  }),
+  'outage-is-told': ({ stage, app, posts, fail, countMinutes }) => {
+    let wasDoubtEnough = false;
+    return {
+      onSample: ({ isDown, routedTo, users }, operation) => {
+        const isAlone =
+          app.config.watch && isDown && !canMoveUsers(operation) && !stage.isHindered('slack', 'observing');
+        const isDoubtEnough = doOnlyWritesFail(stage, { routedTo });
+        // Muster needs time to notice that more than the writes fail.
+        const hasSpread = wasDoubtEnough && !isDoubtEnough;
+        wasDoubtEnough = isDoubtEnough;
+        if (countMinutes(isAlone && !hasSpread) <= 6) return;
+        // People read the channel from below: an edit of an older message is no news.
+        const messages = new Map(posts.filter(({ isInChannel }) => isInChannel).map((one) => [one.id, one]));
+        const newest = [...messages.values()].findLast(
+          ({ claims, doubtsWrites }) => claims.users !== undefined || (isDoubtEnough && doubtsWrites),
+        );
+        if (newest !== undefined && newest.claims.users?.canWrite !== 'all') return;
+        fail(
+          `users meet ${users}, and ${newest ? 'the newest message says that they are served' : 'no message says so'}`,
+        );
+      },
+    };
+  },
 
   /** A move never pauses if nothing is broken and replication runs at its usual speed. */
   'pauses-for-a-cause': ({ stage, world, app, setup, fail }) => ({

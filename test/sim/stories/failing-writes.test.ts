@@ -57,6 +57,8 @@ test('a standby that cannot write is not called served in the question, or after
     expect(story.readSlack()).toContain('The health check passes in us-west-2, but the move is not verified.');
     expect(story.readSlack()).toContain('shop had a fault, and then failed its test writes');
     expect(await story.look('status shop')).toContain(DOUBT);
+    await story.wait(3);
+    expect(story.pages.join()).toContain('test writes of shop fail');
     expect(story.readSlack()).not.toMatch(SERVED);
     repair();
     await story.wait(2);
