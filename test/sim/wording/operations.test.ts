@@ -11,6 +11,7 @@ import { rolesOf, teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.t
 import { stopExecution } from '../../../sandbox/rehearsal/scenarios/reconciler.ts';
 import { offers } from '../../../sandbox/rehearsal/seen.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
+import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { readText } from '../small-file.ts';
 import { type Stage, setStage } from '../world.ts';
 import { type Chapter, expectTranscript, recordChapter } from './transcript.ts';
@@ -60,6 +61,7 @@ const STORIES: Readonly<Record<OperationKind, Story>> = {
   drill: {
     example: 'aurora',
     situation: 'Both regions are healthy. A drill needs no approval.',
+    prepare: ({ play, world }) => play(() => sampleLoad(world)),
     typedSide: 'standby',
     failsIn: 'scale-test',
   },
