@@ -119,10 +119,12 @@ export function decideSync(
   if (syncRules === null || targetArn === undefined || observation === undefined)
     throw new Error('there is no database to wait for');
   const writerKind = observation.known ? getWriterKind(observation.value, targetArn) : undefined;
+  // An open question about a bucket or table offers Skip, which would also skip the database's problem.
+  const replacement = operation.steps.get('await-sync')?.pause?.canSkip && { replacesPause: true as const };
   // The next step would start tasks on this database, while the other region still writes to its own.
   if (writerKind === 'standalone') {
     const cause = `${parseRdsResourceName(targetArn)} was promoted outside Muster, and no longer follows the writer`;
-    return { do: 'pause', why: `${cause}. Abort, and type /dr status ${operation.application}` };
+    return { do: 'pause', why: `${cause}. Abort, and type /dr status ${operation.application}`, ...replacement };
   }
   if (writerKind !== undefined) {
     const detail = `${targetArn} is the writer already`;
@@ -135,6 +137,7 @@ export function decideSync(
     return {
       do: 'pause',
       why: `${syncBlocker}. Abort, and type ${formatRepeatCommand(operation.plan)} for a plan that fits`,
+      ...replacement,
     };
   }
   const syncProblem = findSyncProblem(observation, context);

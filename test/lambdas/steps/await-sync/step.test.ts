@@ -42,6 +42,22 @@ describe('decideSync', () => {
     expect(decideSync(lag(0), context(fell))).toMatchObject({ do: 'wait' });
     expect(decideSync(lag(0), context([...fell, since(NOW - 301)]))).toMatchObject({ do: 'done' });
   });
+  test.each([true, undefined] as const)('a detached home replaces an open question that offers Skip: %s', (canSkip) => {
+    const data = {
+      step: 'await-sync',
+      why: 'a bucket',
+      deadline: later(9_000),
+      nonce: '',
+      ...(canSkip && { canSkip }),
+    } as const;
+    const paused = timed({ type: 'step-paused', by: 'step:await-sync', data }, 100);
+    const detached = home({ members: members('standby').filter(({ region }) => region !== HOME) });
+    expect(decideSync(detached, context([paused]))).toEqual({
+      do: 'pause',
+      why: expect.stringContaining('Abort'),
+      replacesPause: canSkip,
+    });
+  });
   test('does not wait for sync when home is already the writer', () => {
     const seen = home({ members: members('home') });
     expect(decideSync(seen, context())).toMatchObject({ do: 'done', outcome: 'adopted' });
