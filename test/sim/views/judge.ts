@@ -23,12 +23,13 @@ function judgeAlert(
   cell: Cell,
   { alert: { pages, posts, truth }, laterPages, sendsHeartbeat, armed }: Played,
 ): string[] {
-  // Failing writes alone may be a broken `verify.writeUrl`, so they are posted, and page no one.
+  // Failing writes alone may be a broken `verify.writeUrl`, so they page only once, and only if they last.
   if (cell.outage?.fault.onlyWrites)
     return listTrue({
       'alert:silent': !truth.isWell && !posts.some((text) => CLAIMS['write-fails'].pattern.test(text)),
       'alert:served': !truth.isWell && posts.some((text) => CLAIMS.served.pattern.test(text)),
-      'alert:paged': pages.length > 0,
+      'alert:paged': pages.length > (truth.isWell ? 0 : 1),
+      'alert:not-paged': truth.failingShare === 1 && pages.length + laterPages.length === 0,
     });
   const mustPage = truth.failingShare > 0 && !lacks(cell, 'watch');
   const mustNotify = !truth.isAway && !lacks(cell, 'watch') && (cell.outage?.share ?? 0) > NOISE_SHARE;
