@@ -17,6 +17,7 @@ test('commands recognise a promoted application without a database while home is
   const stage = await setStage('promoted', withoutDatabase);
   const { world, script } = stage;
   const said = async (line: string): Promise<string> => (await typed(stage, ANA, line)).ephemeral.join('\n');
+  await stage.play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
   world.lose(HOME);
   // Route 53 has moved users by itself, and would move them back.
   await stage.pass(300);

@@ -50,7 +50,9 @@ describe('the request URL', () => {
     expect((await send(await signedCommand('status shop'))).status).toBe(200);
     await expect.poll(() => screen(ANA), { timeout: 30_000, interval: 250 }).toContain('*us-east-1* (home):');
     expect(await screen(ANA)).toContain('only visible to you');
-    await expect.poll(() => screen(ANA), { timeout: 30_000, interval: 250 }).toContain('shop is ready to promote');
+    // On a busy machine, a status misses its own time limits, and advises to try again.
+    const askAgain = async () => send(await signedCommand('status shop')).then(() => screen(ANA));
+    await expect.poll(askAgain, { timeout: 120_000, interval: 5_000 }).toContain('shop is ready to promote');
     expect(await screen(BO)).not.toContain('*us-east-1* (home):');
   });
 

@@ -97,7 +97,7 @@ const STATES: readonly (readonly [string, Setup, readonly Step[]])[] = [
     { file: 'aurora' },
     [
       removeQuota,
-      { ...NOT_READY, slack: 'unknown', action: /wait for their next run/i, hasDrillButton: true },
+      { ...NOT_READY, slack: 'unknown', action: /look again after their next run/i, hasDrillButton: true },
       check,
       NO_QUOTA,
       drill,

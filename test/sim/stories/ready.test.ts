@@ -52,7 +52,10 @@ test('a cold standby is reported as not ready once one of its services is delete
   timeout: 300_000,
 }, async () => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'cold', 'worker']), async (story) => {
-    expect(await story.look('status shop')).toMatch(/is ready to promote.*cold standby of web \(never started\)/s);
+    await story.world.lambda.invoke(STANDBY, 'muster-readiness', {});
+    expect(await story.look('status shop')).toMatch(
+      /no drill has seen it serve.*cold standby of web \(never started\)/s,
+    );
     await story.run('drill shop');
     await story.wait(3);
     expect(story.readSlack()).toContain(`shop could move to ${STANDBY} now`);
