@@ -14,8 +14,7 @@ test.each([
   ['status shop', ['home-lost'], /shop is ready.*If you promote now/s],
 ])('`/dr %s` promises nothing before its second check, with %j', async (line, troubles, verdict) => {
   const words = ['aurora', 'ecs', 'record'] as const;
-  expect.assertions(4);
-  await tellStory(buildShape(words, words), async (story) => {
+  const broken = await tellStory(buildShape(words, words), async (story) => {
     await story.world.lambda.invoke(story.app.config.standby, 'muster-readiness', {});
     expect(await story.look(line)).toMatch(/^(?!.*Checked again).*(is|2) ready to promote/s);
     for (const trouble of troubles) await story.begin(trouble);
@@ -24,4 +23,5 @@ test.each([
     expect(first).not.toMatch(PROMISE);
     expect(second).toMatch(verdict);
   });
+  expect(broken).toEqual([]);
 });

@@ -100,8 +100,8 @@ test('a stream’s consumer does not hold an armed promote', () =>
     expect(story.isMovedAway(story.app)).toBe(true);
   }));
 
-test('readiness names a worker that runs twice, and the capacity of a provisioned table', () =>
-  tellStory(buildShape([...SERVERLESS, 'mapping']), async (story) => {
+test('readiness names a worker that runs twice, and the capacity of a provisioned table', async () => {
+  const broken = await tellStory(buildShape([...SERVERLESS, 'mapping']), async (story) => {
     const { lambda, services } = story.world;
     const UUID = 'b01f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f';
     await story.callByHand(STANDBY, lambda.service, 'UpdateEventSourceMapping', { UUID, Enabled: true });
@@ -117,4 +117,6 @@ test('readiness names a worker that runs twice, and the capacity of a provisione
     expect(text).toContain('mailer is enabled in both regions');
     expect(text).toContain('the read capacity of provisioned tables');
     expect(text).not.toContain(REPLAY_WARNING);
-  }));
+  });
+  expect(broken).toEqual([]);
+});

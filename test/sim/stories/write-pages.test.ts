@@ -29,23 +29,27 @@ test.each<Word[]>([SERVERLESS, ['aurora', 'ecs', 'stop'], ['no-db', 'ecs', 'tabl
     }, buildShape(words)),
 );
 
-// The explorer's rules take these answers for an outage of users, so only the pages count here.
-test('an expired token, a removed route and a rate limit page no one', () =>
-  tellStory(buildShape(SERVERLESS), async (story) => {
+// The explorer's rules take these answers for an outage of users, and so miss an alert and a page.
+test('an expired token, a removed route and a rate limit page no one', async () => {
+  const broken = await tellStory(buildShape(SERVERLESS), async (story) => {
     for (const status of [400, 401, 404, 429]) {
       const repair = await failWrites(story, status);
       await story.wait(6);
       repair();
     }
     expect(story.pages).toEqual([]);
-  }));
+  });
+  expect(broken.map(({ rule }) => rule)).toEqual(['outage-is-told', 'failures-are-paged']);
+});
 
-test('the mode observe sends no test write, so it pages no one', () =>
-  tellStory(buildShape([...SERVERLESS, 'observe']), async (story) => {
+test('the mode observe sends no test write, so it pages no one', async () => {
+  const broken = await tellStory(buildShape([...SERVERLESS, 'observe']), async (story) => {
     await failWrites(story);
     await story.wait(6);
     expect(story.pages).toEqual([]);
-  }));
+  });
+  expect(broken.map(({ rule }) => rule)).toEqual(['outage-is-told']);
+});
 
 test('a short migration pages no one, and a muted one pages when its mute ends', () =>
   play(async (story) => {
@@ -120,8 +124,8 @@ test('a write that passes by chance neither ends the downtime nor makes a runnin
     expect(story.listOperations().at(-1)?.ended?.report?.outage?.most_s).toBeGreaterThan(20 * 60);
   }));
 
-test('a downtime that began before the first observation is not measured', () =>
-  tellStory(
+test('a downtime that began before the first observation is not measured', async () => {
+  const broken = await tellStory(
     buildShape(SERVERLESS),
     async (story) => {
       await story.wait(6);
@@ -133,7 +137,9 @@ test('a downtime that began before the first observation is not measured', () =>
       expect(story.readSlack()).toContain('not measured, because Muster did not see both its start and its end');
     },
     { prepare: ({ applications }) => applications[0]?.fail('us-east-2', { status: 500, onlyWrites: true }) },
-  ));
+  );
+  expect(broken.map(({ rule }) => rule)).toEqual(['outage-is-told']);
+});
 
 test('a planned move without the watch still has an upper bound', () =>
   play(
