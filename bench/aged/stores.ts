@@ -1,6 +1,6 @@
 import type { BatchGetItemInput, QueryInput } from '@aws-sdk/client-dynamodb';
 import type { ListObjectsV2Request } from '@aws-sdk/client-s3';
-import { getArchiveFolder, padSeq } from '../../lambdas/features/archive/truncation.ts';
+import { getArchiveFolder, padSeq } from '../../core/base/streams.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import type { History } from './history.ts';
 

@@ -1,7 +1,7 @@
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { formatLogCommand } from '../../core/base/printed-commands.ts';
+import { READINESS_RUNS_KEY } from '../../core/base/streams.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
-import { READINESS_RUNS_KEY } from '../../lambdas/engine/readiness-history.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { getDeployedNames } from '../doctor/deployment-target.ts';
 import { warn } from '../doctor/finding.ts';

@@ -1,19 +1,14 @@
 import { createHash } from 'node:crypto';
 import { ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import type { DynamoDBRecord, DynamoDBStreamEvent } from 'aws-lambda';
-import { parseStream } from '../../core/base/streams.ts';
+import { getArchiveFolder, padSeq, parseStream } from '../../core/base/streams.ts';
 import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { exportRunbooks } from '../features/archive/runbooks.ts';
-import {
-  getArchiveFolder,
-  listAllTruncations,
-  listOperationTruncations,
-  padSeq,
-} from '../features/archive/truncation.ts';
+import { listAllTruncations, listOperationTruncations } from '../features/archive/truncation.ts';
 
 /** EventBridge Scheduler's event has no records. */
 type ArchiveEvent = Partial<Pick<DynamoDBStreamEvent, 'Records'>>;
