@@ -77,6 +77,42 @@ test('the page is not repeated, but a relapse pages again', () =>
     expect(listPages(story)).toEqual([WRITE_PAGE, WRITE_PAGE]);
   }));
 
+test('an address that is broken in both regions pages once', () =>
+  play(async (story) => {
+    await failWrites(story);
+    story.app.fail(story.app.config.standby, { status: 500, onlyWrites: true });
+    await story.wait(15);
+    expect(listPages(story)).toEqual([WRITE_PAGE]);
+  }));
+
+test('writes that recover for two minutes page at most once for each relapse', () =>
+  play(async (story) => {
+    for (const count of [1, 2, 3]) {
+      const repair = await failWrites(story);
+      await story.wait(8);
+      expect(story.pages.at(-1)).toContain(WRITE_PAGE);
+      expect(listPages(story).length).toBeLessThanOrEqual(count);
+      repair();
+      await story.wait(2);
+    }
+  }));
+
+test('failing writes neither start an armed promote nor hold it back', async () => {
+  const broken = await tellStory(
+    buildShape([...SERVERLESS, 'armed']),
+    async (story) => {
+      await failWrites(story);
+      await story.wait(6);
+      expect(story.listOperations()).toEqual([]);
+      story.setHomeServes(false);
+      await story.wait(10);
+      expect(story.listOperations().map(({ ended }) => ended?.outcome)).toEqual(['succeeded']);
+    },
+    { setup: { store: 'strong-table' } },
+  );
+  expect(broken).toEqual([]);
+});
+
 test('a request that waits for approval does not hold the page back', () =>
   play(async (story) => {
     await failWrites(story);
@@ -124,22 +160,27 @@ test('a write that passes by chance neither ends the downtime nor makes a runnin
     expect(story.listOperations().at(-1)?.ended?.report?.outage?.most_s).toBeGreaterThan(20 * 60);
   }));
 
-test('a downtime that began before the first observation is not measured', async () => {
-  const broken = await tellStory(
-    buildShape(SERVERLESS),
-    async (story) => {
-      await story.wait(6);
-      await story.ask('promote shop');
-      story.app.fail('us-east-2', undefined);
-      await story.wait(2);
-      await story.people.attend('approve', 10);
-      await story.wait(0.5);
-      expect(story.readSlack()).toContain('not measured, because Muster did not see both its start and its end');
-    },
-    { prepare: ({ applications }) => applications[0]?.fail('us-east-2', { status: 500, onlyWrites: true }) },
-  );
-  expect(broken.map(({ rule }) => rule)).toEqual(['outage-is-told']);
-});
+// The explorer's rules begin to read after the warm-up, so they miss this alert.
+test.each(['a repair', 'the move'])(
+  'writes that fail from the start until %s are reported, but not measured',
+  async (end) => {
+    const broken = await tellStory(
+      buildShape(SERVERLESS),
+      async (story) => {
+        await story.wait(6);
+        expect(story.readSlack()).toMatch(/@(U0)?chen.*cannot tell whether users can write/i);
+        await story.ask('promote shop');
+        if (end === 'a repair') story.app.fail('us-east-2', undefined);
+        await story.wait(2);
+        await story.people.attend('approve', 10);
+        await story.wait(0.5);
+        expect(story.readSlack()).toContain('not measured, because Muster did not see both its start and its end');
+      },
+      { prepare: ({ applications }) => applications[0]?.fail('us-east-2', { status: 500, onlyWrites: true }) },
+    );
+    expect(broken.map(({ rule }) => rule)).toEqual(['outage-is-told']);
+  },
+);
 
 test('a planned move without the watch still has an upper bound', () =>
   play(
