@@ -2,7 +2,8 @@ import { OWN_STEP_POINTS, type OwnStepPoint } from '../../core/base/config/own-s
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { listOwnStepRegions } from '../../core/plan/own-steps.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
-import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
+import { allowReadFollower } from './database-kinds.ts';
+import { type Grant, grantIfAnyResource, listApplications, mapApplications, unique } from './grant.ts';
 
 /** Returns the ARNs of the team's function in `steps.<point>`, one for each region in which it runs. */
 function listOwnStepFunctionArns(app: ApplicationConfig, point: OwnStepPoint): readonly string[] {
@@ -39,6 +40,12 @@ export const allowRunOwnStep =
   (point: OwnStepPoint) =>
   (deployment: DeploymentTarget): readonly Grant[] =>
     allowInvokeOwnStepFunctions('RunOwnStep', listApplications(deployment), point);
+
+/** In a failback, this step first checks home's database (lambdas/steps/follower-check.ts). */
+export const allowRunOwnCapacityStep = (deployment: DeploymentTarget): readonly Grant[] => [
+  ...allowRunOwnStep('capacity')(deployment),
+  ...allowReadFollower(mapApplications(deployment, (app) => (app.steps?.capacity ? app : undefined))),
+];
 
 export const allowUndoOwnCapacityStep = (deployment: DeploymentTarget): readonly Grant[] =>
   allowInvokeOwnStepFunctions(

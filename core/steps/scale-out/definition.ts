@@ -25,6 +25,7 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
     'set-capacity:to',
     'suspend-scaling:to',
     'read-start-failures:to',
+    'read-follower',
     'page-people',
     'read-running:from',
     'set-capacity:from',

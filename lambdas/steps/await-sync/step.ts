@@ -3,16 +3,16 @@ import { isDenied, type Observed } from '../../../core/base/observed.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
-import { isRebuildOnly, isStandbyRebuild, parseRdsResourceName } from '../../../core/data/rebuild.ts';
+import { isRebuildOnly, isStandbyRebuild } from '../../../core/data/rebuild.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { getReplicationLag } from '../../../core/plan/loss.ts';
-import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { awaitSync as definition } from '../../../core/steps/await-sync/definition.ts';
 import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import { findLostFollowerReason } from '../follower-check.ts';
 import { decideStoreSync, observeStoreSync, type StoreSyncObservation } from './stores.ts';
 
 /**
@@ -122,23 +122,13 @@ export function decideSync(
   // An open question about a bucket or table offers Skip, which would also skip the database's problem.
   const replacement = operation.steps.get('await-sync')?.pause?.canSkip && { replacesPause: true as const };
   // The next step would start tasks on this database, while the other region still writes to its own.
-  if (writerKind === 'standalone') {
-    const cause = `${parseRdsResourceName(targetArn)} was promoted outside Muster, and no longer follows the writer`;
-    return { do: 'pause', why: `${cause}. Abort, and type /dr status ${operation.application}`, ...replacement };
-  }
+  const lostReason = observation.known ? findLostFollowerReason(observation.value, context) : undefined;
+  if (lostReason !== undefined) return { do: 'pause', why: lostReason, ...replacement };
   if (writerKind !== undefined) {
     const detail = `${targetArn} is the writer already`;
     return isRebuildOnly(operation.plan)
       ? { do: 'pause', why: `${detail}, and follows nothing. Abort, and type /dr status ${operation.application}` }
       : { do: 'done', outcome: 'adopted', detail };
-  }
-  const syncBlocker = observation.known ? syncRules.findSyncBlocker(observation.value, targetArn) : undefined;
-  if (syncBlocker !== undefined) {
-    return {
-      do: 'pause',
-      why: `${syncBlocker}. Abort, and type ${formatRepeatCommand(operation.plan)} for a plan that fits`,
-      ...replacement,
-    };
   }
   const syncProblem = findSyncProblem(observation, context);
   // Without an earlier note, the cluster came into sync just now. This poll's own note is not in `operation` yet.

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { findNoSkipReason } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
@@ -13,23 +14,22 @@ const KINDS = ['replica', 'aurora-cluster'] as const;
 
 async function play(kind: (typeof KINDS)[number], tell: (story: Story) => Promise<void>): Promise<void> {
   const options = kind === 'replica' ? { setup: { replica: 'postgres' } } : { changes: { standbyVersion: '16.8' } };
-  expect(await tellStory(buildShape([kind, 'ecs', 'record']), tell, options)).toEqual([]);
+  const config = buildShape([kind, 'ecs', 'record']);
+  const approvals = { ...config.approvals, delete: { ...config.approvals.delete, expires_minutes: 60 } };
+  expect(await tellStory({ ...config, approvals }, tell, options)).toEqual([]);
 }
 
 const getNewest = (story: Story): Operation | undefined => story.listOperations().at(-1);
-const callHomeRds = (
-  story: Story,
-  action: string,
-  input: object = { DBInstanceIdentifier: 'shop-a' },
-): Promise<unknown> => story.callByHand(HOME, story.world.services.rds.service, action, input);
+const describeHome = (story: Story): Promise<unknown> =>
+  story.callByHand(HOME, story.world.services.rds.service, 'DescribeDBInstances', { DBInstanceIdentifier: 'shop-a' });
 const askToDeploy = ({ world }: Story, region: string) => atTerminal(world, 'ana').type(`may-deploy shop ${region}`);
 const listStuckAlarms = ({ world }: Story): string[] =>
   world.lambda.logs.map(({ message }) => message).filter((message) => message.includes('"OperationStuck":1'));
 const listEventTimes = ({ world }: Story, type: string): string[] =>
   [...world.ledger().values()].flat().flatMap(({ event }) => (event.type === type ? event.at : []));
 
-/** Leaves a lost home, and attends its rebuild until Muster asks AWS for the new database. */
-async function beginCopy(story: Story, command: 'failback' | 'reprotect', copy_hours: number): Promise<void> {
+/** Leaves a lost home, and asks for its rebuild. */
+async function askForRebuild(story: Story, command: 'failback' | 'reprotect', copy_hours: number): Promise<void> {
   for (const work of ['snapshot', 'delete-instance', 'delete-cluster'])
     story.world.environment.fix(`rds.${work}`, 30_000);
   story.world.environment.fix('rds.resync', copy_hours * HOUR_MS);
@@ -39,6 +39,11 @@ async function beginCopy(story: Story, command: 'failback' | 'reprotect', copy_h
   story.setHomeServes(true);
   await story.wait(8);
   await story.ask(`${command} shop`);
+}
+
+/** Attends a rebuild until Muster asks AWS for the new database. */
+async function beginCopy(story: Story, command: 'failback' | 'reprotect', copy_hours: number): Promise<void> {
+  await askForRebuild(story, command, copy_hours);
   await story.attendUntil(({ steps }) => steps.has('recreate-home'));
   await story.wait(3);
   expect(getNewest(story)?.steps.get('recreate-home')?.acts.length).toBeGreaterThan(0);
@@ -67,14 +72,7 @@ test.each(KINDS)('a failback starts no tasks on a database that someone else has
   play(kind, async (story) => {
     await beginCopy(story, 'failback', 0.1);
     await story.attendUntil(({ notes }) => notes.some(({ note }) => note.kind === 'in-sync'));
-    const member = { GlobalClusterIdentifier: 'shop', DbClusterIdentifier: getNewest(story)?.plan.database.targetArn };
-    await story.begin('an apply promotes home', {
-      takesOver: true,
-      begin: () =>
-        kind === 'replica'
-          ? callHomeRds(story, 'PromoteReadReplica')
-          : callHomeRds(story, 'RemoveFromGlobalCluster', member),
-    });
+    await story.begin('hand:follower-promoted');
     await story.wait(10);
     expect(getNewest(story)?.steps.has('scale-out')).toBe(false);
     await story.people.attend('approve', 15);
@@ -87,7 +85,7 @@ test.each(KINDS)('a failback starts no tasks on a database that someone else has
 test.each(['failback', 'reprotect'])('a %s gives an interrupted replica its old parameter group', (command) =>
   play('replica', async (story) => {
     const readGroup = async (): Promise<string | undefined> =>
-      /"DBParameterGroups":\[.*?\]/.exec(JSON.stringify(await callHomeRds(story, 'DescribeDBInstances')))?.[0];
+      /"DBParameterGroups":\[.*?\]/.exec(JSON.stringify(await describeHome(story)))?.[0];
     const oldGroup = await readGroup();
     await beginCopy(story, 'reprotect', 2);
     expect((await askToDeploy(story, STANDBY)).status).toBe(0);
@@ -112,4 +110,84 @@ test('a creation that AWS keeps refusing raises the alarm after an hour', () =>
     expect(listStuckAlarms(story)).toEqual([]);
     await skipTime(story.world, HOUR_MS);
     expect(listStuckAlarms(story).at(-1)).toContain('recreate-home has not advanced');
+  }));
+
+/** Makes a service deny an action. Returns what allows it again. */
+function deny(operations: object, action: string): () => unknown {
+  const working = { ...operations };
+  Object.assign(operations, {
+    [action]: () => {
+      throw new AwsError('AccessDeniedException', 'A policy forbids it.');
+    },
+  });
+  return () => Object.assign(operations, working);
+}
+
+test.each(KINDS)('Retry starts no tasks on a database that was promoted during the pause: %s', (kind) =>
+  play(kind, async (story) => {
+    await beginCopy(story, 'failback', 0.1);
+    await story.attendUntil(({ notes }) => notes.some(({ note }) => note.kind === 'in-sync'));
+    const { ecs, scaling } = story.world.services;
+    const allowScaling = await story.begin('a policy forbids scaling', {
+      hinders: ['capacity'],
+      begin: () => {
+        const undos = [
+          deny(ecs.service.operations, 'UpdateService'),
+          deny(scaling.service.operations, 'RegisterScalableTarget'),
+        ];
+        return () => undos.map((undo) => undo());
+      },
+    });
+    const getPause = () => getNewest(story)?.steps.get('scale-out')?.pause;
+    await story.wait(8);
+    expect(getPause()?.why).toContain('A policy forbids it');
+    await story.begin('hand:follower-promoted');
+    allowScaling();
+    await story.attendUntil(({ steps }) => (steps.get('scale-out')?.retryCount ?? 0) > 0);
+    await story.wait(8);
+    expect(story.app.application.write(HOME)).toMatchObject({ served: false, reason: 'no-tasks' });
+    expect(getPause()?.why).toMatch(/shop-a (was promoted outside Muster|is no longer in the global cluster)/);
+    expect(findNoSkipReason({ step: 'scale-out', pause: getPause() })).toBe('both regions could take writes');
+    await story.people.attend('approve', 15);
+    expect(getNewest(story)?.ended?.outcome).toBe('aborted');
+    expect(story.readUsers()).toEqual([`${STANDBY} ok>${STANDBY}`]);
+  }),
+);
+
+test('a failback moves no users to a replica that was promoted while it waited for its last approval', () =>
+  play('replica', async (story) => {
+    await beginCopy(story, 'failback', 0.1);
+    await story.attendUntil(({ steps }) => steps.has('scale-out'));
+    await story.wait(4);
+    expect(getNewest(story)?.rounds.at(-1)?.askedBy).toBe('step:preflight');
+    await story.begin('hand:follower-promoted');
+    await story.people.attend('approve', 20);
+    expect(getNewest(story)?.steps.has('fence')).toBe(false);
+    expect(story.readUsers()).toEqual([`${STANDBY} ok>${STANDBY}`]);
+  }));
+
+test('a deletion waits for its own expires_minutes, and a late approval is not asked for again', () =>
+  play('replica', async (story) => {
+    await askForRebuild(story, 'reprotect', 1);
+    await story.attendUntil(({ steps }) => steps.has('snapshot-stale'));
+    await story.wait(4);
+    await skipTime(story.world, 0.6 * HOUR_MS);
+    expect(getNewest(story)?.rounds.map(({ decision }) => decision !== undefined)).toEqual([true, false]);
+    await story.attendUntil(({ steps }) => steps.has('recreate-home'));
+    expect(getNewest(story)?.steps.get('delete-stale')?.outcome).toBe('done');
+    expect(getNewest(story)?.rounds).toHaveLength(2);
+  }));
+
+test('a copy pauses and raises the alarm after 24 hours, and people get a day to decide', () =>
+  play('replica', async (story) => {
+    await beginCopy(story, 'reprotect', 30);
+    await skipTime(story.world, 23 * HOUR_MS);
+    expect([...listStuckAlarms(story), ...listEventTimes(story, 'step-paused')]).toEqual([]);
+    await story.begin('the copy outlasts its limit', { hinders: ['database'], begin: () => () => undefined });
+    await skipTime(story.world, 1.5 * HOUR_MS);
+    await story.wait(3);
+    const { at = '', deadline = '', why } = getNewest(story)?.steps.get('recreate-home')?.pause ?? {};
+    expect(why).toContain('not finished after');
+    expect((Date.parse(deadline) - Date.parse(at)) / HOUR_MS).toBeCloseTo(24, 1);
+    expect(listStuckAlarms(story)).not.toEqual([]);
   }));
