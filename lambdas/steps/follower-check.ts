@@ -25,9 +25,10 @@ export function findLostFollowerReason(
 }
 
 async function findFollowerObstacle(context: StepContext): Promise<Decision<never, never> | undefined> {
-  const { app, operation, state } = context;
-  const { database, kind, to } = operation.plan;
-  if (kind !== 'failback' || database.method !== 'switchover' || database.targetArn === undefined) return undefined;
+  const { app, configuredApp, operation, state } = context;
+  const { database, to } = operation.plan;
+  if (to !== configuredApp.home || database.method !== 'switchover' || database.targetArn === undefined)
+    return undefined;
   const observed = await getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY));
   if (observed === undefined) return undefined;
   if (!observed.known)
