@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { getTrafficTtl_s } from '../base/config/traffic-zone.ts';
+import { getTrafficTtl_s, isRoutedByHand } from '../base/config/traffic-zone.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import { hasSwitches } from '../drivers/switches.ts';
@@ -37,6 +37,6 @@ export function estimateDowntime(
       writerMove_s[0] + Math.round(routing_s / 2) + writeStop_s[0] + switches_s[0],
       writerMove_s[1] + routing_s + writeStop_s[1] + switches_s[1] + ownReadyLimit_s,
     ],
-    ...(ownReadyStep?.ask === undefined ? {} : { isDowntimeOpen: true }),
+    ...(ownReadyStep?.ask === undefined && !isRoutedByHand(traffic) ? {} : { isDowntimeOpen: true }),
   };
 }

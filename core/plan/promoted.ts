@@ -9,6 +9,7 @@ import { findOldWriterUse } from './old-writer.ts';
 import { listStraySwitches } from './placement.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
+import { isOutage, summarizeUsers } from './users.ts';
 
 export function isPromoteComplete(app: ApplicationConfig, topology: Topology): boolean {
   const hasCapacity = app.services.every((service, index) => {
@@ -27,6 +28,9 @@ export function isPromoteComplete(app: ApplicationConfig, topology: Topology): b
 export function isMovedToStandby(app: ApplicationConfig, topology: Topology): boolean {
   const placement = toPlacement(topology, app);
   if (findOldWriterUse(placement, app) !== undefined || listStraySwitches(placement).length > 0) return false;
+  // Users who cannot be located count as moved with the writer, unless they are seen to fail.
+  if (placement.unlocatedUsers)
+    return hasDatabase(app) && hasWriterMoved(topology) && !isOutage(summarizeUsers(placement));
   const isRoutedToStandby =
     topology.traffic.known && topology.traffic.value.answer === 'standby' && !topology.traffic.value.isAgainstSwitch;
   return isRoutedToStandby && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);

@@ -20,7 +20,7 @@ const OMITTED_NAME: SeedChanges = {
 const canFindOmitted = ({ driver, ec2, load, noServices }: Settings): boolean =>
   (driver ?? ec2 ?? noServices) === undefined && load !== 'unsampled';
 
-const NEED_LOAD_BALANCER = ['listener', 'fence', 'closed', 'trafficDriver', 'neighbour', 'unprotected'];
+const NEED_LOAD_BALANCER = ['listener', 'fence', 'closed', 'trafficDriver', 'foreignDns', 'neighbour', 'unprotected'];
 
 /** Settings for further entrances and for DNS. They are applied after the traffic strategy's settings. */
 export const ENTRANCE_SETTINGS = {
@@ -30,7 +30,7 @@ export const ENTRANCE_SETTINGS = {
     isDrawnLast: true,
     // The further entrances have no CDN before them, which closed load balancers need.
     fits: (value: unknown, setup: Settings): boolean =>
-      ['trafficDriver', 'servesBoth', 'closed'].every((key) => !(key in setup)) &&
+      ['trafficDriver', 'foreignDns', 'servesBoth', 'closed'].every((key) => !(key in setup)) &&
       setup['traffic'] !== 'multivalue' &&
       (value !== 'omitted' || canFindOmitted(setup)),
     configure: (config: Config, value: unknown): Config =>
@@ -42,8 +42,9 @@ export const ENTRANCE_SETTINGS = {
     values: [...repeat(4, () => false), true],
     isUnpaired: true,
     isDrawnLast: true,
-    fits: (_: unknown, { traffic = 'stop', trafficDriver, neighbour }: Settings): boolean =>
-      ['stop', 'stop-and-check', 'arc'].includes(`${traffic}`) && (trafficDriver ?? neighbour) === undefined,
+    fits: (_: unknown, { traffic = 'stop', trafficDriver, foreignDns, neighbour }: Settings): boolean =>
+      ['stop', 'stop-and-check', 'arc'].includes(`${traffic}`) &&
+      (trafficDriver ?? foreignDns ?? neighbour) === undefined,
     configure: withZoneRole,
   },
   /** Two lookups can disagree after a record changes. With `rotating`, the load balancers also change their addresses. */
@@ -52,8 +53,8 @@ export const ENTRANCE_SETTINGS = {
     isUnpaired: true,
     isDrawnLast: true,
     // A multivalue record set lists fixed addresses, and a front has addresses of its own.
-    fits: (value: unknown, { closed, traffic, trafficDriver }: Settings): boolean =>
-      value !== 'rotating' || (traffic !== 'multivalue' && (closed ?? trafficDriver) === undefined),
+    fits: (value: unknown, { closed, foreignDns, traffic, trafficDriver }: Settings): boolean =>
+      value !== 'rotating' || (traffic !== 'multivalue' && (closed ?? foreignDns ?? trafficDriver) === undefined),
     seed: (value: unknown): SeedChanges => ({
       laggingCaches: true,
       ...(value === 'rotating' && { frontDoor: { kind: 'rotating', every_s: 900 } }),

@@ -22,6 +22,7 @@ const EXCLUDED = [
   'versionsDiffer',
   'servesBoth',
   'trafficDriver',
+  'foreignDns',
   'closed',
   'load',
   'mode',

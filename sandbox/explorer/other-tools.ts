@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Rule } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { FENCE_MARKER } from '../../core/aws/described-rules.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { hasZone, requireZone } from '../../core/base/config/traffic-zone.ts';
+import { hasTrafficDriver, requireZone } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { recordsOf } from '../rehearsal/led.ts';
@@ -36,7 +36,7 @@ const RECORDS: Owned = {
 const TRAFFIC_SWITCH: Owned = {
   name: 'the traffic switch',
   hinders: 'routing',
-  fits: ({ traffic }) => !hasZone(traffic),
+  fits: ({ traffic }) => hasTrafficDriver(traffic),
   hasDrifted: ({ world, app: { config, services } }) =>
     readTrafficLeadsTo(config, services, world.switchStandIns)?.join() !== config.home,
   setBack: routeHome,

@@ -126,10 +126,11 @@ function formatPromoteLines({
   if (home.isUnconfirmed || isRecheckPending) return [];
   const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
   const methodNote = database === null ? '' : ` ${quoteText(methodWhy)}`;
-  const [minDowntime_s, maxDowntime_s] = downtime_s;
+  const [minText, maxText] = downtime_s.map((seconds) => formatDuration(seconds));
+  const downtimeText = promote.isDowntimeOpen ? `at least ${minText}` : `${minText} to ${maxText}`;
   return [
     ...formatStayAdvice(whyNotToMove),
-    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote, database))}.${methodNote} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
+    `• *If you ${mayMove({ mode }) ? 'promote' : 'move it'} now:* ${escapeEntities(formatMethodAndLoss(promote, database))}.${methodNote} Users cannot write for ${downtimeText} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
     ...notices.slice(0, 6).map((notice) => `• ${quoteNotice(notice)}`),
   ];
 }

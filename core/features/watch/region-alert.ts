@@ -131,9 +131,10 @@ function formatHeadline(members: Row, first: AlertMember): string {
   const isOutage = members.some(
     ({ event, worstChange }) => isOutageUpdate(event) || (worstChange && isOutageUpdate(worstChange)),
   );
+  const placeText = members.every(({ event }) => 'service' in event && event.users?.isUnlocated) ? '' : ` in ${region}`;
   if (members.every((member) => isFailing(member) && formatState(member) === 'Down'))
-    return `*${subject} are down in ${region}*${formatTime('since')}.`;
-  const title = `${isOutage ? 'Outage' : 'Failed checks'} of ${subject} in ${region}`;
+    return `*${subject} are down${placeText}*${formatTime('since')}.`;
+  const title = `${isOutage ? 'Outage' : 'Failed checks'} of ${subject}${placeText}`;
   return since === undefined ? `*${title}.*` : `*${title},* first seen${formatTime('at')}.`;
 }
 

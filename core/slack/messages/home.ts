@@ -37,13 +37,17 @@ export function formatHomeLines(
     users,
   }: Pick<PlanFacts, 'hasFailingEntrance' | 'home' | 'lag'> & {
     readonly repairs?: string | undefined;
-    readonly users?: Pick<JudgedUsers, 'alertSince' | 'isNameClosed' | 'writeDoubt' | 'writeFailure' | 'writeWarning'>;
+    readonly users?: Pick<
+      JudgedUsers,
+      'alertSince' | 'isNameClosed' | 'isUnlocated' | 'writeDoubt' | 'writeFailure' | 'writeWarning'
+    >;
   },
   region: string,
   areUsersElsewhere: boolean,
   isAwaitingRecheck = false,
 ): readonly string[] {
   if (home === undefined) return [];
+  const hasUsers = !areUsersElsewhere && !users?.isUnlocated;
   const listParts = (verdict: HomePartObservation['verdict']): readonly HomePartObservation[] =>
     home.parts.filter((part) => part.verdict === verdict);
   const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
@@ -52,14 +56,14 @@ export function formatHomeLines(
       if (repairs !== undefined && !areUsersElsewhere && (part === 'frontDoor' || part === 'database'))
         return `• *Needs repair in ${region}:* ${quoteText(says, 300)}.`;
       const sinceText = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
-      const failureText = (
-        areUsersElsewhere && part === 'frontDoor' ? UNUSED_REGION_FAILURE_TEXTS : FAILURE_TEXTS[part]
-      )[verdict];
+      const failureText = (!hasUsers && part === 'frontDoor' ? UNUSED_REGION_FAILURE_TEXTS : FAILURE_TEXTS[part])[
+        verdict
+      ];
       return `• *Failed in ${region}:* ${failureText}${sinceText}. ${quoteText(says, 300)}.`;
     }),
   );
   const doesPageSpeakForUsers =
-    !areUsersElsewhere &&
+    hasUsers &&
     !hasFailingEntrance &&
     (users?.alertSince ?? users?.writeFailure ?? users?.writeDoubt ?? users?.writeWarning ?? users?.isNameClosed) ===
       undefined;

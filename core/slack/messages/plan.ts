@@ -1,3 +1,4 @@
+import { isRoutedByHand } from '../../base/config/traffic-zone.ts';
 import { formatModeLine } from '../../base/mode.ts';
 import { formatRefusal, type Refusal } from '../../base/refusals.ts';
 import { createStreamNames } from '../../base/streams.ts';
@@ -22,7 +23,7 @@ export function formatPlanPreview(choices: readonly [PlanChoice, ...PlanChoice[]
   if (modeLine !== undefined)
     return [
       modeLine,
-      `*With \`mode: move\`, this would be the ${plan.kind} from ${plan.from} to ${plan.to}.* Nothing has started.`,
+      `*${isRoutedByHand(plan.traffic) ? 'By hand' : 'With `mode: move`'}, this would be the ${plan.kind} from ${plan.from} to ${plan.to}.* Nothing has started.`,
       ...sections,
     ].join('\n');
   return [

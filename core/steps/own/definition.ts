@@ -1,6 +1,6 @@
 import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { TrafficConfig } from '../../base/config/schema.ts';
-import { hasZone } from '../../base/config/traffic-zone.ts';
+import { hasZone, isRoutedByHand } from '../../base/config/traffic-zone.ts';
 import {
   describeReadOnlyStep,
   describeReversibleStep,
@@ -17,7 +17,9 @@ export type OwnStepDefinition<Point extends OwnStepPoint = OwnStepPoint> = StepD
 
 /** Returns the plan's note that users wait for this step, unless a health check fails them over automatically. */
 const formatUsersWaitNote = (traffic: TrafficConfig): string =>
-  `users come after it, unless ${hasZone(traffic) ? 'homeCheckId or a health check on the records lets Route 53 move them earlier' : 'the traffic switch fails over by itself'}`;
+  isRoutedByHand(traffic)
+    ? 'users come after it'
+    : `users come after it, unless ${hasZone(traffic) ? 'homeCheckId or a health check on the records lets Route 53 move them earlier' : 'the traffic switch fails over by itself'}`;
 
 const defineOwnStep = <Point extends OwnStepPoint>(
   ownStepPoint: Point,

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { breakPages, breakStart, failStandby, removeQuota } from './faults.ts';
 import { useLaptop } from './laptop.ts';
+import { addProxy, MANUAL, toManual } from './manual-team.ts';
 import { readViews, SLACK_VIEWS, toVerdict } from './slack-views.ts';
 import { deployTeam, type Setup, type Team } from './team.ts';
 
@@ -89,6 +90,17 @@ const STATES: readonly (readonly [string, Setup, readonly Step[]])[] = [
     'a cold standby that cannot start',
     { file: 'database-name' },
     [breakStart, check, drill, { ...FAILED_DRILL, audit: 'unknown' }],
+  ],
+  ['DNS at another provider', MANUAL, [check, READY, failStandby(500), check, { ...FAILING, audit: 'unknown' }]],
+  [
+    'another DNS provider’s proxy',
+    MANUAL,
+    [addProxy, check, READY, failStandby(500), check, { ...FAILING, audit: 'unknown' }],
+  ],
+  [
+    'a cold standby with DNS at another provider',
+    { ...MANUAL, edit: (text) => toManual(text).replace('min: 1, desired: 1', 'min: 0, desired: 0') },
+    [check, NEEDS_DRILL, drill, DRILLED],
   ],
   ['a plain record in us-east-1', EAST, [check, drill, NEEDS_HOME]],
   ['us-east-1 in the mode observe', { ...EAST, keys: { mode: 'observe' } }, [check, { ...READY, audit: 'not-ready' }]],
