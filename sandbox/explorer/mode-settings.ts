@@ -31,12 +31,12 @@ export const MODE_SETTINGS = {
     fits: (_: unknown, { armed }: Settings): boolean => armed === undefined,
     configure: (config: Config, mode: Mode): Config => changeShop(config, (shop) => withMode(shop, mode)),
   },
-  /** The strategy `manual`. With `hidden`, the DNS provider has a proxy, and muster.yaml names no region header. */
+  /** Replaces the drawn strategy with `manual`. `hidden` is a proxy without a region header. */
   foreignDns: {
     values: ['none', 'plain', 'proxy', 'hidden'],
     isUnpaired: true,
-    fits: (_: unknown, { bothDials, closed, group, mode, neighbour, servesBoth, traffic }: Settings): boolean =>
-      mode !== undefined && (bothDials ?? closed ?? group ?? neighbour ?? servesBoth ?? traffic) === undefined,
+    fits: (_: unknown, { bothDials, closed, group, mode, neighbour, servesBoth }: Settings): boolean =>
+      mode !== undefined && (bothDials ?? closed ?? group ?? neighbour ?? servesBoth) === undefined,
     configure: (config: Config, value: unknown): Config =>
       changeShop(config, (shop) => withManualTraffic(shop, value === 'proxy')),
     prepare: (world: World, value: unknown): void => {
