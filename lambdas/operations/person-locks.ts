@@ -1,4 +1,11 @@
-import { type EventData, type LockOverride, type PersonLock, toEvents } from '../../core/engine/ledger.ts';
+import {
+  type EventData,
+  type LedgerRecord,
+  type LockOverride,
+  type NewEvent,
+  type PersonLock,
+  toEvents,
+} from '../../core/engine/ledger.ts';
 import { listActiveLocks } from '../../core/engine/person-locks.ts';
 import type { Ledger } from '../engine/ledger.ts';
 import { readLiveRecords } from '../engine/live-records.ts';
@@ -21,7 +28,7 @@ type LockPassResult =
 /**
  * Checks an operation against the locks set with `/dr lock`, and records that it passed. Locks and passes share one
  * stream, so their order is unambiguous. An earlier lock needs an override reason, and a later lock does not stop the
- * operation. A repeated call returns the first result.
+ * operation. A repeated call returns the first result while that is among the newest events, and else checks again.
  */
 export async function passPersonLocks(
   ledger: Ledger,
@@ -30,7 +37,7 @@ export async function passPersonLocks(
   input: LockOverrideInput | undefined,
 ): Promise<LockPassResult> {
   let result: LockPassResult = { kind: 'passed', override: null };
-  await ledger.append(ledger.lock(application), (records) => {
+  const decide = (records: readonly LedgerRecord[]): NewEvent | undefined => {
     const events = toEvents(records);
     const earlierPass = events.find((event) => event.type === 'lock-passed' && event.data.operation === id);
     if (earlierPass?.type === 'lock-passed') {
@@ -41,7 +48,9 @@ export async function passPersonLocks(
     if (result.kind !== 'passed') return undefined;
     const data: EventData['lock-passed'] = { operation: id, override: result.override };
     return { type: 'lock-passed', by, data };
-  });
+  };
+  const stream = ledger.lock(application);
+  await ledger.append(stream, decide, () => readLiveRecords(ledger, stream));
   return result;
 }
 

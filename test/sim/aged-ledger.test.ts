@@ -34,12 +34,14 @@ const countItems = (sample: Sample, days: number): Promise<Record<string, number
     world.lose(FLEET_HOME);
     await count('paging watch', 'watch');
     expect(world.calls.some(({ action }) => action === 'Publish')).toBe(true);
-    await askForPromote(script, world.person(ANA), { application: FIRST_APP, reason: 'home is lost' });
+    await count('request', 'command', () =>
+      askForPromote(script, world.person(ANA), { application: FIRST_APP, reason: 'home is lost' }),
+    );
     await count('vote', 'approve', () => approve(script, world.person(BO)));
     return counts;
   });
 
-test('the watch, the reconciler, the status and a vote read no more from a ledger ten times as old', async () => {
+test('the watch, the reconciler, the status, a request and a vote read no more from a ledger ten times as old', async () => {
   const sample = await recordSample();
   const [young, old] = [await countItems(sample, 110), await countItems(sample, 1100)];
   // A running operation may be a few events further in one of the two worlds.

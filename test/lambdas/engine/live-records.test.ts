@@ -36,4 +36,6 @@ test('old events are read while they have an effect, and all are read if the new
   expect((await readLiveRecords(ledger, stream)).slice(0, -25)).toEqual(
     all.filter((_, index) => EVENTS[index]?.[0] === 'live'),
   );
+  // An append that reads only these records must pass the same list on.
+  expect(listLiveSeqs(toEvents(await readLiveRecords(ledger, stream)))).toEqual(listing.liveSeqs);
 });
