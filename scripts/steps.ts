@@ -38,10 +38,11 @@ function renderTitleIndex(): string {
 
 function factsOf(step: StepDefinition): string {
   const kinds = APPLICATION_CHANGING_KINDS.filter((kind) => listSteps(kind).some(({ id }) => id === step.id));
+  // The page's introduction has the rule that a drill's steps share.
+  const followsDrillRule = kinds.join() === 'drill' && !step.skipNeedsSecondPerson && step.pauseTimeout_minutes === 1;
   const facts = [
     `**${step.title}** (${kinds.join(', ')}).`,
-    skipOf(step),
-    step.isRolledBack ? 'An abort restores what it changed.' : '',
+    followsDrillRule ? '' : skipOf(step),
     `[Rights](rights.md#muster-step-${step.id})`,
   ];
   return `> ${facts.filter(Boolean).join(' ')}`;
@@ -53,9 +54,7 @@ function skipOf(step: StepDefinition): string {
   if (!isShown || afterCrash === 'call-again') return 'It has no buttons.';
   if (noSkipReason !== undefined) {
     const pauses = SKIPPABLE_PAUSES[step.id];
-    return pauses === undefined
-      ? `It cannot be skipped: ${noSkipReason}.`
-      : `Only a pause ${pauses} offers Skip. The rest cannot be skipped: ${noSkipReason}.`;
+    return pauses === undefined ? 'It cannot be skipped.' : `Only a pause ${pauses} offers Skip.`;
   }
   // The page's introduction has the usual rule.
   const who = skipNeedsSecondPerson ? '' : 'Any approver may skip it.';
