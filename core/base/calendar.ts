@@ -1,7 +1,7 @@
 /**
  * Days and times of a time zone. Muster converts only instants to local times, never the reverse. So it needs no rule
  * for local times that a daylight-saving change skips or repeats, and Intl is enough
- * (docs/internals/decisions/observing.md).
+ * (docs/internals/dependencies.md).
  */
 
 /** A calendar day, `2027-03-28`. Days can be compared as text. */
