@@ -98,3 +98,16 @@ export async function discover(...parts: readonly Part[]) {
   const drafts = draftApplications(inventory);
   return { pair, inventory, drafts, account: inventory.account, stateFiles: [], failedReads: [], failedReadCount: 0 };
 }
+
+/** An ECS cluster at home whose DNS is elsewhere, with a public load balancer for each service. */
+export const clusterWithoutRecord = (cluster: string, services: readonly string[]): Part[] =>
+  services.flatMap((name) => [
+    balancer(HOME, name, false),
+    ...listener(HOME, name, name, '/up'),
+    ...task(
+      HOME,
+      `${cluster}/${name}`,
+      {},
+      { load_balancer: [{ target_group_arn: elb(HOME, `targetgroup/${name}/1`) }] },
+    ),
+  ]);
