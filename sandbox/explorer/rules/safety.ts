@@ -1,5 +1,6 @@
+import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
-import { getSide } from '../../../core/base/side.ts';
+import { getSide, type Side } from '../../../core/base/side.ts';
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
@@ -7,8 +8,9 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
 import { canTargetWriteToOldDatabase } from '../../../core/plan/switches.ts';
+import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
-import { COMPUTE_APIS, isWorker } from '../../world/kinds/compute.ts';
+import { COMPUTE_APIS, getComputeKind, isWorker } from '../../world/kinds/compute.ts';
 import { findWriterMove, getDatabaseKind } from '../../world/kinds/databases.ts';
 import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
@@ -18,7 +20,13 @@ import { isChoiceLeftToPeople, isSwitchStuckUnpaged } from './due-pages.ts';
 import { isLeftOut } from './rotation.ts';
 import { hasOneRegionTable, hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';
 
-const CAPACITY_APIS = [...COMPUTE_APIS, 'elastic-load-balancing-v2'];
+const LISTENER_API = 'elastic-load-balancing-v2';
+const CAPACITY_APIS = [...COMPUTE_APIS, LISTENER_API];
+
+/** Returns the highest count that a call leaves a service: the one that it sets, or else its new maximum. */
+const getRequestedLimit = (service: ServiceConfig, side: Side, call: FaultPoint): number =>
+  getComputeKind(service).findRequestedCount(service, side, call) ??
+  Number(call.input['MaxCapacity'] ?? call.input['MaxSize'] ?? Number.POSITIVE_INFINITY);
 
 /** A team's function that fails or overruns its limit is a trouble too. */
 const hasFailedOwnFunction = ({ steps }: Operation): boolean =>
@@ -137,7 +145,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
    * move leaves or fences that region.
    */
   'keeps-capacity': ({ stage, world, app, fail }) => ({
-    onChange: ({ service, region, caller }) => {
+    onChange: (call) => {
+      const { service, region, caller } = call;
       if (!CAPACITY_APIS.includes(service)) return undefined;
       const operation = stage.findOpenOperation(app);
       if (isApprovedMove(operation) && operation.plan.from === region) return undefined;
@@ -149,17 +158,21 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
       const { isDown, routedTo, writer = routedTo } = truth;
       if (isDown || isWritingAstray(truth) || routedTo !== region || writer !== region) return undefined;
       const services = app.config.services.filter((one) => !isWorker(one));
-      const readCounts = () => services.map((one) => readDesiredCount(world, app, one, getSide(app.config, region)));
-      const [before, wasOpen] = [readCounts(), !app.showsPage(region)];
+      const side = getSide(app.config, region);
+      const readCount = (one: ServiceConfig): number => readDesiredCount(world, app, one, side);
+      // Another tool may act while the call is under way, so only what the call asks for is judged.
+      const lowered = services
+        .map((one) => ({ one, before: readCount(one) }))
+        .filter(({ one, before }) => getRequestedLimit(one, side, call) < before);
+      const mayClose = service === LISTENER_API && !app.showsPage(region);
       return () => {
         if (!stage.serves(region)) return;
-        if (wasOpen && app.showsPage(region))
+        if (mayClose && app.showsPage(region))
           fail(`${caller.name} closes the listener in ${region}, which serves users`);
-        for (const [nth, count] of readCounts().entries()) {
-          if (count >= (before[nth] ?? 0)) continue;
-          fail(
-            `${caller.name} lowers ${services[nth]?.name} in ${region}, which serves users, from ${before[nth]} to ${count}`,
-          );
+        for (const { one, before } of lowered) {
+          const count = readCount(one);
+          if (count >= before) continue;
+          fail(`${caller.name} lowers ${one.name} in ${region}, which serves users, from ${before} to ${count}`);
         }
       };
     },

@@ -56,3 +56,22 @@ test.each([
   hooks.onSample?.({ ...truth, isDown: true }, move);
   expect(failures).toEqual(expected);
 });
+
+test.each([
+  [0, 'lambda', 'Invoke', { FunctionName: 'served' }],
+  [0, 'ecs', 'UpdateService', { cluster: 'shop', service: 'orders', desiredCount: 1 }],
+  [0, 'ecs', 'UpdateService', { cluster: 'shop', service: 'web', desiredCount: 6 }],
+  [1, 'ecs', 'UpdateService', { cluster: 'shop', service: 'web', desiredCount: 1 }],
+  [1, 'application-auto-scaling', 'RegisterScalableTarget', { ResourceId: 'service/shop/web', MaxCapacity: 1 }],
+])('keeps-capacity has %i failures if web shrinks during %s %s %j', (count, service, action, input) => {
+  const { hooks, failures, world, app } = startRule(SAFETY['keeps-capacity'], {
+    findOpenOperation: () => undefined,
+    findLastMove: () => undefined,
+    serves: () => true,
+  });
+  const region = app.config.home;
+  const judge = hooks.onChange?.({ service, action, input, region, caller: { name: 'muster-step' } });
+  world.services.ecs.setDesired(region, 'service/shop/web', 1);
+  judge?.();
+  expect(failures).toHaveLength(count);
+});
