@@ -8,7 +8,7 @@ import { withoutModes } from '../../sandbox/world/modes.ts';
 import { rehearsed } from './rehearsed.ts';
 import { readText } from './small-file.ts';
 
-/** `npm run configurations` rehearses 300 new files; each costs some seconds. */
+/** `npm run test:configurations` rehearses 300 new files; each costs some seconds. */
 const RUNS = Number(process.env['RUNS'] ?? 6);
 const SEED = Number(process.env['SEED'] ?? 20261224);
 /** So many of them are what `discover` wrote. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fuzz } from './fuzz.ts';
 
-/** `npm run fuzz` makes 100 worlds with a seed of its own; a world takes some 900 calls. */
+/** `npm run test:fuzz` makes 100 worlds with a seed of its own; a world takes some 900 calls. */
 const WORLDS = Number(process.env['RUNS'] ?? 2);
 const SEED = process.env['SEED'] ?? '20261120';
 
