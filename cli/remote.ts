@@ -5,7 +5,7 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { type MusterConnection, RemoteCommandError } from '../client/connection.ts';
 import { runRemoteCommand } from '../client/run.ts';
 import type { Terminal } from '../client/terminal.ts';
-import { hasFunctionUrls, REGION_PATTERN } from '../core/base/config/regions.ts';
+import { areFunctionUrlsDoubtful, hasFunctionUrls, REGION_PATTERN } from '../core/base/config/regions.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
 import { capitalize } from '../core/engine/format/text.ts';
 import { findCommand } from '../core/slack/commands.ts';
@@ -238,6 +238,15 @@ export async function readDefaultRegion(file = 'muster.yaml'): Promise<string> {
   return readStandbyRegion(file);
 }
 
+async function findGatewayUrl(lambda: LambdaClient, region: string, name: string): Promise<string | undefined> {
+  if (hasFunctionUrls(region)) return undefined;
+  return readGatewayUrl(lambda, name).catch((error: Error) => {
+    // The policy of a deployment with a function URL does not allow this call.
+    if (areFunctionUrlsDoubtful(region) && error.name === 'AccessDeniedException') return undefined;
+    throw error;
+  });
+}
+
 async function readFunctionUrl(
   lambda: LambdaClient,
   region: string,
@@ -245,7 +254,7 @@ async function readFunctionUrl(
   regionHint: string | undefined,
 ): Promise<string> {
   try {
-    const gatewayUrl = hasFunctionUrls(region) ? undefined : await readGatewayUrl(lambda, name);
+    const gatewayUrl = await findGatewayUrl(lambda, region, name);
     if (gatewayUrl !== undefined) return gatewayUrl;
     const { FunctionUrl = '' } = await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName: name }));
     return FunctionUrl;

@@ -2,6 +2,7 @@ import { CfnOutput } from 'aws-cdk-lib';
 import { CfnUrl, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import { hasFunctionUrls } from '../../core/base/config/regions.ts';
+import { usesApiGateway } from '../../core/base/endpoint-gateway.ts';
 import { type DeploymentTarget, getCommandLinePolicyName } from '../deployment-target.ts';
 import { allowUseCommandLine, allowUseCommandLineGateway } from '../grants/command-line.ts';
 import { CALLER_LIMIT, Gateway } from './gateway.ts';
@@ -15,9 +16,10 @@ import { createManagedPolicy } from './policy.ts';
  * authorisation takes its place.
  */
 export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget, apiFunction: LambdaFunction): void {
-  const gateway = hasFunctionUrls(deployment.region)
-    ? undefined
-    : new Gateway(scope, 'ApiGateway', `${deployment.prefix}-api`, CALLER_LIMIT);
+  const gateway =
+    hasFunctionUrls(deployment.region) || !usesApiGateway(deployment.scopedConfig)
+      ? undefined
+      : new Gateway(scope, 'ApiGateway', `${deployment.prefix}-api`, CALLER_LIMIT);
   gateway?.addRoute(scope, 'ApiRoute', { routeKey: 'POST /', lambda: apiFunction, authorizationType: 'AWS_IAM' });
   const url =
     gateway?.url ??

@@ -19,3 +19,16 @@ test.each([
   expect(text).toContain('--region is where Muster runs');
   expect(/write: (.*)/.exec(text)?.[1]).toBe(example);
 });
+
+test.each([
+  ['mx-central-1', 'ResourceNotFound'],
+  ['eu-central-2', 'AccessDenied'],
+])('in %s, a search for Muster that may not read its gateway ends with %s', async (region, code) => {
+  fakeAws({
+    GetFunctionConfiguration: no('AccessDeniedException'),
+    GetFunctionUrlConfig: no('ResourceNotFoundException'),
+  });
+  const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
+  expect(await remoteCommand('status', ['--region', region])).toBe(1);
+  expect(printed.mock.calls.join('\n')).toContain(code);
+});

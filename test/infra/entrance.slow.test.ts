@@ -126,11 +126,21 @@ test.each([1, 44, 100])(
   },
 );
 
-test('the CLI gets an IAM-authorised API route in a region without function URLs', () => {
-  const zurich = pack(JSON.parse(JSON.stringify(config).replaceAll('us-west-2', 'eu-central-2')), 'zurich');
-  expect(listOfType('Lambda::Url', zurich)).toEqual([]);
-  expect(zurich['ApiRoute']?.Properties.AuthorizationType).toBe('AWS_IAM');
-  expect(JSON.stringify(listOfType('IAM::ManagedPolicy', zurich))).toContain('execute-api:Invoke');
+const moveStandby = (region: string): Config => JSON.parse(JSON.stringify(config).replaceAll('us-west-2', region));
+
+test.each(['eu-central-2', 'mx-central-1'])('in %s, the CLI gets an API route, and SNS its own principal', (region) => {
+  const moved = pack(moveStandby(region), region);
+  expect(listOfType('Lambda::Url', moved)).toEqual([]);
+  expect(moved['ApiRoute']?.Properties.AuthorizationType).toBe('AWS_IAM');
+  expect(JSON.stringify(listOfType('IAM::ManagedPolicy', moved))).toContain('execute-api:Invoke');
+  expect(listOfType('Lambda::Permission', moved).map(({ Principal }) => Principal)).toEqual(
+    expect.arrayContaining(['sns.amazonaws.com', `sns.${region}.amazonaws.com`]),
+  );
+});
+
+test('a standby in Mexico keeps the CLI’s function URL unless it asks for API Gateway', () => {
+  const { deployment: _, ...moved } = moveStandby('mx-central-1');
+  expect(pack(moved as Config, 'mexico')['ApiUrl']?.Type).toBe('AWS::Lambda::Url');
 });
 
 test('the packaged S3 flag endpoint handles API Gateway events at its health check path', async () => {

@@ -1,6 +1,11 @@
 import { RegionInfo } from 'aws-cdk-lib/region-info';
 import { describe, expect, test } from 'vitest';
-import { getRegionPartition, REGIONS } from '../../../core/base/config/regions.ts';
+import {
+  findRegionalSnsPrincipal,
+  getRegionPartition,
+  isOptInRegion,
+  REGIONS,
+} from '../../../core/base/config/regions.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { HOME, STANDBY, YAML } from '../fixture.ts';
 
@@ -52,3 +57,27 @@ test('a standby region without function URLs requires `entrance: api-gateway`', 
   expect(problemsOf(yaml)['applications.shop.standby']).toMatch('set deployment.entrance to api-gateway');
   expect(problemsOf(yaml.replace(/^deployment:.*/m, '$&\n  entrance: api-gateway'))).toEqual({});
 });
+
+test('a standby in Mexico is valid, with a warning unless it uses API Gateway', () => {
+  const listWarnings = (yaml: string) => {
+    const result = parseConfig(yaml);
+    if (!result.ok) throw new Error(JSON.stringify(result.failure));
+    return result.value.warnings.filter(({ fix }) => fix.includes('function URLs'));
+  };
+  const yaml = moved(HOME, 'mx-central-1');
+  expect(listWarnings(yaml)).toMatchObject([{ key: 'deployment.entrance' }]);
+  expect(listWarnings(yaml.replace(/^deployment:.*/m, '$&\n  entrance: api-gateway'))).toEqual([]);
+  expect(listWarnings(YAML)).toEqual([]);
+});
+
+test.each(REGIONS.filter((region) => getRegionPartition(region) === 'aws'))(
+  'SNS has a principal of its own in %s only if the CDK calls it opt-in',
+  (region) => {
+    const isOptIn = RegionInfo.get(region).isOptInRegion;
+    const own = isOptIn ? `sns.${region}.amazonaws.com` : undefined;
+    expect(isOptInRegion(region)).toBe(isOptIn);
+    expect(findRegionalSnsPrincipal(region, 'eu-west-1')).toBe(own);
+    expect(findRegionalSnsPrincipal('eu-west-1', region)).toBe(own);
+    expect(findRegionalSnsPrincipal('af-south-1', region)).toBe(own ?? 'sns.af-south-1.amazonaws.com');
+  },
+);

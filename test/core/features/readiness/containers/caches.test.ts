@@ -49,11 +49,19 @@ test.each([
 });
 
 /** Returns the first finding about tasks that use the healthy Global Datastore `ldgnf-sessions`. */
-async function findProblem(app: ApplicationConfig, others: object = {}, role = 'master') {
+async function findProblem(
+  app: ApplicationConfig,
+  others: object = {},
+  role = 'master',
+  inStandby = 'sessions.abc123.usw2',
+) {
   const read = answering({
     ...HEALTHY,
+    'elasticache:DescribeGlobalReplicationGroups': JSON.parse(
+      JSON.stringify(HEALTHY['elasticache:DescribeGlobalReplicationGroups']).replace('us-west-2', app.standby),
+    ),
     'ecs:DescribeTaskDefinition': ({ region }) => {
-      const value = `${role}.sessions.abc123.${region === app.home ? 'use1' : 'usw2'}.cache.amazonaws.com`;
+      const value = `${role}.${region === app.home ? 'sessions.abc123.use1' : inStandby}.cache.amazonaws.com`;
       return {
         taskDefinition: {
           containerDefinitions: [{ name: 'web', image: 'web:1', environment: [{ name: 'CACHE', value }] }],
@@ -87,4 +95,14 @@ test('an audit without a muster.yaml advises no key for an unlisted Global Datas
   expect(toAccountWords({ ...buildApplicationAudit('shop', 'not-ready'), findings }).findings).toMatchObject([
     { fix: 'promote its cache in each move, because AWS never does' },
   ]);
+});
+
+test.each([
+  ['ap-northeast-2', 'apn2'],
+  ['ap-northeast-2', 'apne2'],
+  ['ap-northeast-3', 'apn3'],
+])('a standby in %s that uses another cache is found by %s', async (standby, code) => {
+  const app = { ...ready(), standby };
+  expect((await findProblem(app, {}, 'master', `other.abc123.${code}`))?.id).toMatch(/^other-cache/);
+  expect(await findProblem(app, {}, 'master', `sessions.abc123.${code}`)).toBeUndefined();
 });
