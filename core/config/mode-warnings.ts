@@ -1,5 +1,6 @@
 import { splitByEntrance } from '../base/config/entrances.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
+import { isRoutedByHand } from '../base/config/traffic-zone.ts';
 import { groupBy } from '../base/group-by.ts';
 import { getMode, mayMove } from '../base/mode.ts';
 import { SIDES } from '../base/side.ts';
@@ -20,7 +21,9 @@ const findGroupWarnings = ({ groups = {}, applications }: Config): KeyProblem[] 
       wave.flatMap((name, index) => {
         const mode = getMode(applications[name]);
         if (mode === 'move') return [];
-        const fix = `${name} has \`mode: ${mode}\`, so a promote of the group ${group} leaves it out. Write \`mode: move\` for it, or plan to move it by hand: npx --no-install muster runbook ${name}`;
+        const traffic = applications[name]?.traffic;
+        const advice = traffic && isRoutedByHand(traffic) ? 'Plan' : 'Write `mode: move` for it, or plan';
+        const fix = `${name} has \`mode: ${mode}\`, so a promote of the group ${group} leaves it out. ${advice} to move it by hand: npx --no-install muster runbook ${name}`;
         return [{ path: ['groups', group, waveIndex, index], value: name, fix }];
       }),
     ),
