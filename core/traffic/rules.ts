@@ -143,6 +143,8 @@ export interface TrafficRules {
 
 /** How people move users to one side without Muster. */
 export interface TrafficRunbook {
+  /** What people must know before they begin, in Markdown. */
+  readonly preparation?: string;
   /** The commands that move users by hand, with the real resource names filled in. */
   readonly commands: readonly string[];
   /** Troubleshooting advice for when traffic does not reach the target region. */

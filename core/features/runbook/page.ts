@@ -12,7 +12,7 @@ import { listSteps } from '../../operations/registry.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { staysRunningWhenLeft } from '../../plan/without-services.ts';
-import { findRotationRules } from '../../traffic/kinds.ts';
+import { findRotationRules, getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatNeededPrograms, listAdvice } from './advice.ts';
 import {
   getManualStep,
@@ -31,15 +31,17 @@ import { FAILBACK_SCRIPT_NAME, FORCE_HOME_SCRIPT_NAME, PROMOTE_SCRIPT_NAME } fro
 export function renderRunbookPage(appName: string, app: ApplicationConfig): string {
   const { home, standby } = app;
   const { manualFailbackSection } = getDatabaseRunbook(app);
+  const { preparation } = getTrafficRunbook(app, 'standby');
   const [plannedMoveText, failbackText] =
     manualFailbackSection === null
       ? [`\`bash ${PROMOTE_SCRIPT_NAME} switchover\``, `\`bash ${FAILBACK_SCRIPT_NAME}\``]
       : ['no script: "By hand, planned" below', `no script: "${manualFailbackSection}" below`];
   return `${[
     `# ${appName}: moving it without Muster`,
-    `From ${home} to ${standby}, and back. ${mayMove(app) ? 'For when Muster does not answer:' : 'To move it,'} ${formatNeededPrograms(app)} are enough.
+    `From ${home} to ${standby}, and back. ${mayMove(app) ? 'For when Muster does not answer:' : 'To move it,'} ${formatNeededPrograms(app)} are enough${preparation === undefined ? '' : ' for the steps in AWS'}.
 ${mayMove(app) ? `Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx --no-install muster promote ${appName}\`.` : `Muster cannot move it (\`mode: ${app.mode}\`), and stops nothing in the region that you leave. \`/dr plan ${appName}\` shows the possible loss.`}`,
     '## Act',
+    ...(preparation === undefined ? [] : [preparation]),
     `1. **Two people.** One reads aloud, one types. Say in the call that you work by hand.
 2. **Whose credentials are these?** ${app.account === undefined ? 'You need those of the account that the application lives in.' : `You need those of the account ${app.account.id}.`}`,
     formatShellBlock([`aws sts get-caller-identity --region ${standby}`]),
