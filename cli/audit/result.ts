@@ -70,5 +70,7 @@ export interface AuditedPromote {
   readonly loss_s: number | null;
   /** The estimated downtime, as minimum and maximum. */
   readonly downtime_s: readonly [number, number];
+  /** Set if people move the application. Their time and the record's TTL add to `downtime_s`. */
+  readonly isByHand?: true;
   readonly steps: readonly { readonly title: string; readonly region: string; readonly calls: readonly string[] }[];
 }

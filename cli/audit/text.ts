@@ -12,10 +12,13 @@ export const formatLag = ({ lag_s }: ApplicationAudit): string =>
   lag_s === null ? 'not measured' : `${lag_s.toFixed(1)} s`;
 
 /** A promote that would fail has no downtime to estimate. */
-export const formatDowntime = ({ promote, verdict }: ApplicationAudit): string =>
-  promote === null || verdict === 'not-ready'
-    ? 'not known'
-    : `${[...new Set(promote.downtime_s.map((time_s) => Math.ceil(time_s / 60)))].join(' to ')} min (estimate)`;
+export function formatDowntime({ promote, verdict }: ApplicationAudit): string {
+  if (promote === null || verdict === 'not-ready') return 'not known';
+  const range_minutes = [...new Set(promote.downtime_s.map((time_s) => Math.ceil(time_s / 60)))];
+  return promote.isByHand
+    ? `at least ${range_minutes[0]} min (by hand)`
+    : `${range_minutes.join(' to ')} min (estimate)`;
+}
 
 function formatTotal({ applications, calls }: Audit): string {
   const counts = Object.entries(VERDICT_WORDS).map(

@@ -2,6 +2,7 @@ import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { isStepId } from '../../core/engine/steps.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
+import { getStandInFunctions } from '../world/modes.ts';
 import { type Endpoint, playTrial, type Target, type Trial } from './play.ts';
 
 interface NeedsRow extends Endpoint {
@@ -34,7 +35,7 @@ export async function measureNeeds(target: Target): Promise<Needs> {
     return { application, rows: [], problems: [problem] };
   }
   const rows: NeedsRow[] = [];
-  for (const { steps, ...endpoint } of listEndpoints(baseline)) {
+  for (const { steps, ...endpoint } of listEndpoints(baseline, application)) {
     const needed =
       endpoint.region === home
         ? hasRoute53 && endpoint.service === 'route-53'
@@ -52,8 +53,14 @@ export async function measureNeeds(target: Target): Promise<Needs> {
   };
 }
 
-function listEndpoints({ calls }: Trial): readonly Omit<NeedsRow, 'needed'>[] {
-  const own = calls.filter(({ caller }) => OPERATION_CALLER_PATTERN.test(caller.name));
+function listEndpoints({ calls }: Trial, application: string): readonly Omit<NeedsRow, 'needed'>[] {
+  // The driver that takes a person's place exists only in the rehearsal.
+  const standIns = Object.values(getStandInFunctions(application));
+  const own = calls.filter(
+    ({ caller, input }) =>
+      OPERATION_CALLER_PATTERN.test(caller.name) &&
+      !standIns.some((name) => String(input['FunctionName']).endsWith(name)),
+  );
   return [...groupBy(own, ({ service, region }) => `${service} ${region}`).values()].flatMap((group) => {
     const steps = [...new Set(group.map(({ caller }) => caller.name.replace('muster-step-', '')))].filter(isStepId);
     return group.slice(0, 1).map(({ service, region }) => ({ service, region, steps }));

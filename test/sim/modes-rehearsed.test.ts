@@ -9,17 +9,22 @@ import { rehearseCommand } from '../../cli/rehearse.ts';
 import { type LoadScenario, playRun } from '../../sandbox/explorer/play.ts';
 import { parseRun, type Run } from '../../sandbox/explorer/run.ts';
 import { withoutModes } from '../../sandbox/world/modes.ts';
+import { writeManualShop } from '../cli/manual-shop.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 /** Rehearses the example with `mode: observe`. */
-async function rehearseObserved(...args: string[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'muster-mode-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+function rehearseObserved(...args: string[]) {
   const file = parseDocument(readFileSync(new URL('../../muster.yaml', import.meta.url), 'utf8'));
   file.setIn(['applications', 'shop', 'mode'], 'observe');
   file.setIn(['applications', 'shop', 'traffic', 'recordsInStack'], false);
-  writeFileSync(join(folder, 'muster.yaml'), String(file));
+  return rehearseFile(String(file), args);
+}
+
+async function rehearseFile(yaml: string, args: readonly string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-mode-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'muster.yaml'), yaml);
   const [log, error] = (['log', 'error'] as const).map((name) => vi.spyOn(console, name).mockReturnValue());
   const status = await rehearseCommand([...args, '--config', join(folder, 'muster.yaml')]);
   return { status, out: log?.mock.calls.join('\n'), err: error?.mock.calls.join('\n') };
@@ -52,4 +57,16 @@ test('with `mode: observe`, Muster sends no test write when RDS does not respond
   };
   expect(await listFailures(loadWithDirectTransport)).toEqual([]);
   expect(await listFailures(loadDisobedient)).toEqual(['shop: muster-watch sends a test write despite mode: observe']);
+});
+
+test.each([
+  ['promote', /SUCCEEDED/, /never moves it.*TTL come on top. It also assumes a region header/s],
+  ['drill', /^(?!.*switch traffic).*PASSED/s, /never moves it. This plays mode: drill/],
+  ['--list', /^(?!.*(armed-|isolated)).*home-region-lost/s, /^$/],
+])('rehearse %s promises no more than the strategy manual gives', async (arg, out, err) => {
+  expect(await rehearseFile(writeManualShop(), [arg])).toEqual({
+    status: 0,
+    out: expect.stringMatching(out),
+    err: expect.stringMatching(err),
+  });
 });

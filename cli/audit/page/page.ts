@@ -128,7 +128,9 @@ function renderPromote({ promote, standby }: ApplicationAudit): Markup {
       html`<li>${title} <small>${region}</small>${calls.map((call) => html`<code class="call">${call}</code>`)}</li>`,
   );
   return renderDetails(
-    `Steps of a promote to ${standby}`,
+    promote.isByHand
+      ? `Steps of a move by hand to ${standby}, before you change DNS`
+      : `Steps of a promote to ${standby}`,
     promote.steps.map(({ title }) => title),
     html`<p>${promote.methodTitle}</p><ol>${steps}</ol>`,
   );

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { draftApplications } from '../../../cli/discover/draft.ts';
 import { listMembers } from '../../../cli/discover/merge.ts';
-import { renderConfig } from '../../../cli/discover/write.ts';
+import { type InitAnswers, renderConfig } from '../../../cli/discover/write.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import {
   ANSWERS,
@@ -27,10 +27,10 @@ const ORDERS = globalCluster('orders');
 const WWW = [...ORDERS, ...entrance('www')];
 const withoutRecord = (parts: readonly Part[]): Part[] => parts.slice(0, -1);
 
-async function write(parts: readonly Part[], leftOut: readonly string[] = []) {
+async function write(parts: readonly Part[], leftOut: readonly string[] = [], answers: Partial<InitAnswers> = {}) {
   const found = await discover(...parts);
   const drafts = draftApplications(found.inventory, { leftOut }).filter(({ isLeftOut }) => !isLeftOut);
-  const { text, problems } = renderConfig(drafts, ANSWERS, found);
+  const { text, problems } = renderConfig(drafts, { ...ANSWERS, ...answers }, found);
   const members = drafts.map((draft) =>
     listMembers(draft)
       .map(({ name }) => name)
@@ -223,7 +223,9 @@ test.each([
       ['view', 'admin'].map((name) => ({ record: `${name}.other.example`, standby: { target: host(STANDBY, name) } })),
     );
     expect(text).toMatch(/CHECK: .*they run in the ECS cluster all/);
-    expect(open.join()).toContain('If another account or provider has it, see docs/guides/names.md');
+    expect(open.join()).toContain(
+      'If another account or provider has it, see zoneRole and the strategy manual in docs/guides/names.md',
+    );
     expect((await write(parts, ['view'])).apps.use.services).toHaveLength(3);
   },
 );
@@ -231,4 +233,30 @@ test.each([
 test('load balancers of one cluster stay separate if their services name different databases', async () => {
   const sites = ['a', 'b'].flatMap((name) => [...globalCluster(name), ...withOutsideDns(name, { DB: writer(name) })]);
   expect((await write(sites)).members).toEqual(['a', 'b']);
+});
+
+const init = { callerPersonId: '', email: undefined };
+const zone = (name: string, more = {}): Part => [
+  'aws_route53_zone',
+  { name, zone_id: 'Z0FURTHER', id: 'Z0FURTHER', ...more },
+];
+
+test.each<[string, string, Partial<InitAnswers>, Part[]]>([
+  ['init --mode observe', 'manual', { init, mode: 'observe' }, []],
+  ['init --mode drill', 'manual', { init, mode: 'drill' }, []],
+  ['init beside an unrelated zone', 'manual', { init, mode: 'drill' }, [zone('unrelated.example')]],
+  [
+    'init beside a private zone',
+    'manual',
+    { init, mode: 'drill' },
+    [zone('other.example', { vpc: [{ vpc_id: 'vpc-1' }] })],
+  ],
+  ['init beside the public zone', 'record', { init, mode: 'drill' }, [zone('other.example')]],
+  ['init with a further entrance', 'record', { init, mode: 'drill' }, withOutsideDns('view')],
+  ['init --mode move', 'record', { init, mode: 'move' }, []],
+  ['init without a mode', 'record', { init }, []],
+  ['discover --mode observe', 'record', { mode: 'observe' }, []],
+])('for a name without a record, %s drafts the strategy %s', async (_, strategy, answers, parts) => {
+  const { apps } = await write([...withOutsideDns('use'), ...parts], [], answers);
+  expect(apps.use).toMatchObject({ mode: answers.mode ?? 'move', traffic: { strategy } });
 });
