@@ -62,6 +62,11 @@ describe.each([
     expect(run(all, { curl: '502' })).toMatchObject({ code: 1, said: expect.stringContaining('NOT SEEN to reach') });
   });
 
+  test('it goes on if the proxy withholds the region header', () => {
+    const withHeader = { ...STATELESS, verify: { ...verify, regionHeader: 'x-region' } };
+    expect(run(all, {}, withHeader)).toMatchObject({ code: 0, said: expect.stringContaining('== NOT CONFIRMED') });
+  });
+
   test('it fails if one name still has the old target', () => {
     const answers = { dig: toCname(newTarget), 'dig.www.example.com': toCname(oldTarget) };
     expect(run(all, answers)).toMatchObject({ code: 1, said: expect.stringContaining('www.example.com must lead to') });

@@ -6,6 +6,7 @@ import {
   type RecordedPlacement,
   shouldRecordPlacement,
 } from '../../../core/engine/placement-history.ts';
+import { CLOSED_CODE } from '../../../core/plan/closed.ts';
 import { isRegionLost } from '../../../core/plan/placement.ts';
 import { formatWriteNote, summarizeUsers } from '../../../core/plan/users.ts';
 import { later, planned } from '../fixture.ts';
@@ -134,4 +135,17 @@ test('does not infer from healthy targets that users are served while every requ
   expect(formatWriteNote(users)).toContain('It may be all users');
   expect(toUserClaims(users)).toEqual({});
   expect(toUserClaims(summarizeUsers(open)).users).toMatchObject({ canWrite: 'some', regions: [STANDBY] });
+});
+
+test.each<[string, Scene, boolean, string]>([
+  ['the writer is at home', {}, false, 'all'],
+  ['home still passes without the writer', { writer: STANDBY }, false, 'unknown'],
+  ['home may use its old database', { writer: STANDBY, oldRegion: HOME, takesRemoteWrites: true }, false, 'unknown'],
+  ['home reaches the moved writer', { writer: STANDBY, takesRemoteWrites: true }, false, 'all'],
+  ['only the standby can have answered', { writer: STANDBY, home: 'lost' }, false, 'all'],
+  ['home is lost, and the proxy turns Muster away', { writer: STANDBY, home: 'lost' }, true, 'unknown'],
+])('users behind a proxy: %s', (_, scene, isNameClosed, canWrite) => {
+  const placement = { ...placementOf({ ...scene, dns: [], users: 'ok' }), unlocatedUsers: { home: HOME } };
+  const closed = { known: false, why: 'HTTP 403', code: CLOSED_CODE, at: placement.at } as const;
+  expect(summarizeUsers({ ...placement, ...(isNameClosed && { users: closed }) }).canWrite).toBe(canWrite);
 });

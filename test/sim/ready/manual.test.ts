@@ -105,6 +105,18 @@ test.each([
   setRecord(team, { region: STANDBY });
   await team.pass(300);
   expect(readPosts(team)).toContain(`Users are sent to ${STANDBY}, and cannot write there`);
+  expect(await typeCommand(team, 'drill store')).toMatch(/Nothing was started.*muster runbook store/s);
+});
+
+test('behind a proxy, users are not called served if only the writer and the services have moved', async () => {
+  const team = await deployManual(true);
+  await followRunbook(team);
+  setRecord(team, { region: team.app.config.home });
+  await team.pass(420);
+  for (const view of ['status', 'list', 'tab'] as const)
+    expect(await readView(team, view)).not.toContain('store serves users');
+  expect(await readView(team, 'status')).toContain('Muster cannot see whether users have');
+  expect(await typeCommand(team, 'drill store')).not.toMatch(OFFERS_MOVE);
 });
 
 const EXAMPLE = readFileSync('examples/configs/aurora.yaml', 'utf8');
