@@ -5,7 +5,7 @@ const MAY_BE_ALONE = /^test\/(lambdas|cli|bench)\//;
 const REPLACES_MODULES = /\bvi\.(mock\(|resetModules|hoisted)/;
 /**
  * Modules keep the bundle's configuration, and their clients with the address and the credentials of AWS. Other stubs end with
- * their file (scripts/restore-stubs.ts). What `vi.spyOn` and fake timers replace, a test restores.
+ * their file (test/runner/restore-stubs.ts). What `vi.spyOn` and fake timers replace, a test restores.
  */
 const CHANGES_PROCESS =
   /\bvi\.stubEnv\('AWS_|(handler-world|setup-world|audit-servers)\.ts'|\bMUSTER_CONFIG\b|\bprocess\.env\b/;

@@ -16,9 +16,12 @@ test('a test file that mocks a module, or sets a global for good, runs in isolat
   expect(replacing.filter((path) => getIsolationSuffix(path) === '')).toEqual([]);
 });
 
-/** A shared module runs once in a process. A hook at its top would belong to the first test file that imports it. */
+/**
+ * A shared module runs once in a process. A hook at its top would belong to the first test file that imports it. Only the
+ * runner's set-up files are loaded again for each test file.
+ */
 test('only test files register hooks and set timeouts', () => {
-  const shared = sources().filter(({ path }) => path.startsWith('test/') && !path.endsWith('.test.ts'));
+  const shared = sources().filter(({ path }) => /^test\/(?!runner\/)/.test(path) && !path.endsWith('.test.ts'));
   expect(shared.length).toBeGreaterThan(5);
   const registering = shared.filter(({ text }) => /^(?:(?:before|after)(?:Each|All)|vi\.setConfig)\(/m.test(text));
   expect(registering.map(({ path }) => path)).toEqual([]);

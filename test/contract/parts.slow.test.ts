@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import { CORE_FILES, PARTS, PARTS_VARIABLE, QUICK_SCENARIOS, SHARDS } from '../../scripts/test-parts.ts';
-import { getSet } from '../../scripts/test-sets.ts';
+import { CORE_FILES, PARTS, PARTS_VARIABLE, QUICK_SCENARIOS, SHARDS } from '../runner/parts.ts';
+import { getSet } from '../runner/sets.ts';
 import { ROOT, sources } from './sources.ts';
 
 const FILES = globSync('{simulator,test}/**/*.test.ts', { cwd: ROOT }).sort();

@@ -82,7 +82,7 @@ test.each(TOLERATED_DEPARTURES)('the `%s` readiness check does not fail beside "
 });
 
 test('every readiness check has a test case with a broken standby', () => {
-  // Muster's own means need its real functions: test/sim/own-means.test.ts breaks them.
+  // Muster's own means need its real functions: test/sim/access/own-means.test.ts breaks them.
   expect(
     new Set([
       ...BREAKS.map(([id]) => id),

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { getTotalOutage_s } from '../../../core/engine/report.ts';
+import { formatMeasuredDowntime } from '../../../core/slack/messages/measured.ts';
+import { outage as outageOfUsers } from '../../../sandbox/application/user.ts';
+import { play } from '../runs.ts';
+
+/** What Muster says that a move cost, beside what its users went through: it may know less, and claims nothing else. */
+test.each([
+  ['home-region-lost', '1'],
+  ['home-region-lost', '2'],
+  ['noticed-by-the-watch', '1'],
+  ['replication-lag-high', '1'],
+  ['planned', '1'],
+  ['planned', '3'],
+])(
+  'the reported downtime and data loss agree with the simulator’s true values: %s, seed %s',
+  async (scenario, seed) => {
+    const { result, world, app } = await play(scenario, seed);
+    const { measured, rto_s: truth_s, rpo_s, trueLoss_s } = result;
+    const outage = measured?.outage;
+    if (outage == null || truth_s === null || trueLoss_s === null)
+      throw new Error(`not measured: ${JSON.stringify([measured, truth_s, trueLoss_s])}`);
+    const said_s = getTotalOutage_s(outage);
+    if (scenario === 'planned') {
+      expect([outage.bound, rpo_s, trueLoss_s]).toEqual(['at-most', 0, 0]);
+      const { application } = world.applications.find(({ name }) => name === 'shop') ?? {};
+      if (application === undefined) throw new Error('there is shop');
+      const [resolver = ''] = app.verify.resolvers;
+      const user = { application, host: app.traffic.record, resolve: world.route53.resolverAnswer };
+      const all = { resolver, after_ms: Date.parse(outage.since) - 120_000, until_ms: world.clock.now_ms() };
+      expect(outageOfUsers(user, all).longest_s).toBeLessThanOrEqual(said_s + 1);
+    } else {
+      const isWatched = scenario !== 'replication-lag-high';
+      const { bound, least_s = 0, most_s } = outage;
+      expect([bound, most_s !== null]).toEqual([isWatched ? 'seen' : 'at-least', isWatched]);
+      expect(least_s).toBeLessThanOrEqual(truth_s);
+      if (isWatched) {
+        expect(most_s).toBeGreaterThanOrEqual(truth_s);
+        expect(most_s).toBeLessThanOrEqual(least_s + 180);
+      }
+      if (scenario === 'noticed-by-the-watch') expect(outage.noticing_s).toBeGreaterThan(0);
+      expect(trueLoss_s).toBeLessThanOrEqual(rpo_s ?? 0);
+    }
+    // The same figure in the notification.
+    const operation = world.operation(result.operation ?? '');
+    const figure = operation === undefined ? '?' : formatMeasuredDowntime(operation);
+    expect(result.channel.some(({ text }) => text.includes(figure))).toBe(true);
+  },
+);
