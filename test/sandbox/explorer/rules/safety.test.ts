@@ -70,7 +70,7 @@ test.each([
     serves: () => true,
   });
   const region = app.config.home;
-  const judge = hooks.onChange?.({ service, action, input, region, caller: { name: 'muster-step' } });
+  const judge = hooks.onChange?.({ service, action, input, region, caller: { name: 'muster-step', region: STANDBY } });
   world.services.ecs.setDesired(region, 'service/shop/web', 1);
   judge?.();
   expect(failures).toHaveLength(count);
