@@ -114,8 +114,8 @@ test('behind a proxy, users are not called served if only the writer and the ser
   setRecord(team, { region: team.app.config.home });
   await team.pass(420);
   for (const view of ['status', 'list', 'tab'] as const)
-    expect(await readView(team, view)).not.toContain('store serves users');
-  expect(await readView(team, 'status')).toContain('Muster cannot see whether users have');
+    expect(await readView(team, view)).not.toContain('*store serves users');
+  expect(await readView(team, 'status')).toContain('users may not have followed the writer');
   expect(await typeCommand(team, 'drill store')).not.toMatch(OFFERS_MOVE);
 });
 

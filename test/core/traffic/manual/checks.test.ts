@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../../../core/config/parse.ts';
-import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
+import { MANUAL_TRAFFIC_CHECKS } from '../../../../core/traffic/manual/checks.ts';
 import { requireValidConfig } from '../../../../infra/config-file.ts';
 
 const text = readFileSync('examples/configs/aurora.yaml', 'utf8')
@@ -9,6 +9,7 @@ const text = readFileSync('examples/configs/aurora.yaml', 'utf8')
   .replace(/ +(hostedZoneId|record: drill).*\n/g, '');
 const { applications: fleet } = requireValidConfig(parseConfig(`${text}    mode: observe\n`), 'aurora.yaml');
 const app = fleet['store'] ?? expect.unreachable();
+const [check = expect.unreachable()] = MANUAL_TRAFFIC_CHECKS;
 
 test.each<[string, Record<string, boolean | undefined>, string[]]>([
   ['every name resolves', {}, []],
@@ -17,7 +18,7 @@ test.each<[string, Record<string, boolean | undefined>, string[]]>([
   ['a target does not resolve either', { 'store.example.com': false, [app.traffic.home.target]: false }, []],
   ['no resolver answers', { 'store.example.com': undefined }, []],
 ])('the check public-names judges that %s', async (_, dns, fixes) => {
-  const outcomes = await getReadinessCheck('public-names').run({
+  const outcomes = await check.run({
     appName: 'store',
     app,
     fleet,
