@@ -30,7 +30,7 @@ export const listNoticedSteps = (plan: Plan): readonly StepId[] => [
  * Returns whether a person has skipped the gate (the last check of whether the move will help) in any step. One Skip
  * overrules all objections and blockers. A Skip after which `preflight` resumes ends only its wait for Route 53.
  */
-const isGateSkipped = ({ steps }: Operation): boolean =>
+export const isGateSkipped = ({ steps }: Operation): boolean =>
   steps.get('preflight')?.outcome === 'skipped' ||
   [...steps.values()].some((state) => state.isGateSkipped && state.step !== 'preflight');
 

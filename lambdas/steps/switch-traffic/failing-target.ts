@@ -1,0 +1,35 @@
+import { getMoveRules } from '../../../core/data/kinds.ts';
+import { listSingleWriterTables } from '../../../core/data/stores.ts';
+import { findOpenWait } from '../../../core/engine/folds/steps.ts';
+import { doChecksPass, getChecks } from '../../../core/plan/checks.ts';
+import { isClosed } from '../../../core/plan/closed.ts';
+import { getRegionPlacement } from '../../../core/plan/placement.ts';
+import { isGateSkipped } from '../../../core/steps/diagnosis/gate.ts';
+import type { StepContext } from '../../engine/runner/step.ts';
+import { observeLoadBalancers } from '../gate/observe-load-balancers.ts';
+
+/**
+ * Returns why users are better off where they are, after a wait for Route 53. That wait can take hours, and often ends
+ * because home is back. The gate does not cover it: it checks neither a paused step nor a move out of a lost region.
+ */
+export async function findFailingTarget({
+  configuredApp,
+  now_ms,
+  operation,
+  state,
+}: StepContext): Promise<string | undefined> {
+  const { noReturn, plan } = operation;
+  const hasWaited = findOpenWait(state) !== undefined || state?.waitEndedAt !== undefined;
+  const canUsersStay =
+    noReturn === undefined &&
+    getMoveRules(plan).decidingStep === 'switch-traffic' &&
+    listSingleWriterTables(configuredApp).length === 0;
+  if (!hasWaited || !canUsersStay || isGateSkipped(operation)) return undefined;
+  const placement = await observeLoadBalancers(configuredApp, operation, false, now_ms);
+  const [source, target] = [plan.from, plan.to].map((region) => {
+    const { frontDoor } = getRegionPlacement(placement, region);
+    return frontDoor.known && !isClosed(frontDoor) ? getChecks(frontDoor.value) : undefined;
+  });
+  if (source === undefined || target === undefined || !doChecksPass(source) || doChecksPass(target)) return undefined;
+  return `${plan.from} passes its health checks and ${plan.to} fails them, so Muster moves no users yet`;
+}
