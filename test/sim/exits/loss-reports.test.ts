@@ -63,11 +63,14 @@ test('a failback that meets a load balancer’s change of addresses is not refus
       await story.run('promote shop');
       story.setHomeServes(true);
       await story.wait(3);
-      // The addresses change every 15 minutes, and the resolvers' caches follow within 90 s.
-      await story.wait(15 - ((story.now_ms() / 60_000) % 15));
+      const refusal = 'cannot tell whether users of shop still reach us-east-2';
       const answers: string[] = [];
-      for (let nth = 0; nth < 5; nth += 1) answers.push(await story.look('failback shop'));
-      expect(answers.join()).toContain('cannot tell whether users of shop still reach us-east-2');
+      // The addresses change every 15 minutes, and the resolvers' caches follow within 90 s. Not every change splits them.
+      for (let change = 0; change < 4 && !answers.join().includes(refusal); change += 1) {
+        await story.wait(15 - ((story.now_ms() / 60_000) % 15) + change / 10);
+        for (let nth = 0; nth < 5; nth += 1) answers.push(await story.look('failback shop'));
+      }
+      expect(answers.join()).toContain(refusal);
       expect(`${answers.join()} ${story.readSlack()}`).not.toMatch(/two writers/i);
       expect(answers.at(-1)).toContain('This is a REAL failback');
     },
