@@ -66,6 +66,8 @@ describe('authorisation of commands', () => {
   test.each(['hang', '503', 'ratelimited'] as const)(
     '/dr promote is refused if Slack’s lookup of the requester fails (%s)',
     async (mode) => {
+      // Muster trusts an earlier lookup for a minute.
+      await stage.pass(61);
       const { faults } = stage.world.slack;
       faults.onCall('users.info', 1, mode);
       faults.onCall('users.info', 2, mode);
