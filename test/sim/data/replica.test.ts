@@ -85,7 +85,11 @@ test('the messages and status of a read replica’s promote and failback use no 
     await world.person(CHEN).type('/dr unfence shop');
     unfence = await world.person(CHEN).waitForModal(isRefusal, { timeout_s: 30 });
   };
-  const { world } = await playScenario({ ...comesHome, people }, '1');
+  const warmUp: Scenario['warmUp'] = (world) => {
+    comesHome.warmUp?.(world);
+    void world.clock.sleep(150_000).then(() => world.lambda.invoke('us-west-2', 'muster-readiness', {}));
+  };
+  const { world } = await playScenario({ ...comesHome, people, warmUp }, '1');
   const words = world.person(CHEN).messages().map(renderMessage).join('\n');
   expect(words.match(/.*(switchover|detach|cluster|aurora).*/gi)).toBeNull();
   expect(words).toMatch(/ready to promote to us-west-2.*If you promote now:\* Promote the replica by force/s);
