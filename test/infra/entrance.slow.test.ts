@@ -139,8 +139,9 @@ test.each(['eu-central-2', 'mx-central-1'])('in %s, the CLI gets an API route, a
 });
 
 test('a standby in Mexico keeps the CLI’s function URL unless it asks for API Gateway', () => {
-  const { deployment: _, ...moved } = moveStandby('mx-central-1');
-  expect(pack(moved as Config, 'mexico')['ApiUrl']?.Type).toBe('AWS::Lambda::Url');
+  const moved = moveStandby('mx-central-1');
+  const { entrance: _, ...deployment } = moved.deployment;
+  expect(pack({ ...moved, deployment }, 'mexico')['ApiUrl']?.Type).toBe('AWS::Lambda::Url');
 });
 
 test('the packaged S3 flag endpoint handles API Gateway events at its health check path', async () => {
