@@ -21,7 +21,7 @@ const rewording: Plugin = {
       const contents = source.replace('export function createNextEvent(', 'function worded(');
       if (contents === source) throw new Error('core/engine/chain.ts has no function createNextEvent');
       const ours = `
-        import { reworded } from '../reworded.ts';
+        import { reworded } from '../../test/sim/reworded.ts';
         export const createNextEvent: typeof worded = (stream, last, event, id, at) =>
           worded(stream, last, reworded(event), id, at);
       `;
