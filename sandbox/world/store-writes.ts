@@ -29,8 +29,8 @@ export interface StoreWrites {
 
 /** Users write into every store of an application, about three times a minute, where they are served. */
 const EVERY_MS = [8_000, 30_000] as const;
-/** In worlds that run for months, one write a minute or two is enough for the metrics. */
-const SELDOM_MS = [50_000, 110_000] as const;
+/** In worlds that run for months, one write in every minute is enough. With fewer, a table's stall does not show. */
+const SELDOM_MS = [50_000, 60_000] as const;
 
 /**
  * Writes an item or an object into each store, in the region that serves users at that instant. `servedIn` returns that
