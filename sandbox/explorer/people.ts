@@ -281,6 +281,9 @@ export class People {
       await this.#type(app, PLAIN_ACT).catch((error: Error) => stage.note(`not requested: ${error.message}`));
       return this.#pause(60, 60);
     }
+    // The first sentence, which Slack shows, names the opposite move.
+    if (/^[^.]*`\/dr \w+ \S+` can take over/.test(pause?.why ?? ''))
+      return this.#type(app, PLAIN_ACT, app.name, operation.plan.kind === 'promote');
     if (typeForwardingCommand(stage.world, app, pause?.why ?? '')) {
       stage.note('people enable write forwarding', 'trouble');
       return this.#team.decide(operation, 'retry');

@@ -117,7 +117,18 @@ describe('a repeated approval request', () => {
 });
 
 test('advice to make a new request says to abort the current operation first', () => {
-  const format = (next: string) => formatReplanRefusal({ code: 'patch-first', sentence: 'Refused.', next });
+  const format = (next: string) =>
+    formatReplanRefusal(
+      { code: 'patch-first', sentence: 'Refused.', next },
+      { plan: planned('lost').plan, noReturn: undefined },
+    );
   expect(format('Type `/dr promote shop` again.')).toMatch(/Abort this operation before you request another\.$/);
   expect(format('Type `/dr status shop`.')).not.toContain('Abort');
+});
+
+test('past the point of no return, a failed replan begins with the opposite move and advises no abort', () => {
+  const move = { plan: planned('lost').plan, noReturn: {} } as Parameters<typeof formatReplanRefusal>[1];
+  const format = (next: string) => formatReplanRefusal({ code: 'patch-first', sentence: 'Refused.', next }, move);
+  expect(format('Type `/dr failback shop`.')).toMatch(/^[^.]*`\/dr failback shop`(?!.*Abort)/);
+  expect(format('Type `/dr promote shop` again.')).not.toMatch(/Abort|failback/);
 });
