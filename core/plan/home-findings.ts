@@ -34,11 +34,11 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
     return [{ check, state: 'unanswered', what }];
   }
   const dead = findDeadAddress(traffic, recordSets.value);
+  const foreignSets = getTrafficRules(traffic).listForeignSets(recordSets.value);
+  const targets = [...new Set(foreignSets.map(formatRecordTarget))].join('; ');
   const others = [
     findMissingRecordProblem(getMainEntrance(traffic), recordSets.value) ?? [],
-    getTrafficRules(traffic)
-      .listForeignSets(recordSets.value)
-      .map((set) => `a record set leads to neither region’s address: ${formatRecordTarget(set)}`),
+    targets === '' ? [] : `a record set leads to neither region’s address: ${targets}`,
   ]
     .flat()
     .map((what) => ({ what, fix: 'compare the records with traffic in muster.yaml' }));

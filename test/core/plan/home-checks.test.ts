@@ -44,6 +44,18 @@ describe.each(['stop', 'arc'] as const)('the records of the strategy %s', (strat
   });
 });
 
+test('a failback names all foreign record sets in one warning', () => {
+  const { traffic } = buildApp('aurora', 'ecs', 'record', 'home=us-east-1');
+  const recordSets = known([
+    { name: traffic.record, type: 'A', target: '192.0.2.99', setIdentifier: undefined, routing: undefined },
+    { name: traffic.record, type: 'AAAA', target: '2001:db8::99', setIdentifier: undefined, routing: undefined },
+  ]);
+  const { warnings } = plannedHome({ recordSets }, { ...shop(), traffic }).facts;
+  expect(warnings?.filter((warning) => warning.includes('neither region'))).toEqual([
+    expect.stringMatching(/192\.0\.2\.99; .*2001:db8::99\. Fix: /),
+  ]);
+});
+
 const bySide = (home: object, standby: object) => (request: ReadRequest<unknown>) =>
   inStandby(request) ? standby : home;
 const failWith = (error: Error) => (): never => {
