@@ -67,7 +67,9 @@ export function play(script: string, args: readonly string[], typed: string, ans
   for (const { name, text } of renderRunbook({ ...config, applications: { shop: app } }, 'shop')) {
     writeFileSync(join(folder, name), text);
   }
-  const env = { PATH: `${bin}:${process.env['PATH']}` };
+  // The answer `missing` names a program that the script does not find, although this machine may have it.
+  put('hide', `command() { [ "$*" != '-v ${answers['missing']}' ] && builtin command "$@"; }`);
+  const env = { PATH: `${bin}:${process.env['PATH']}`, ...(answers['missing'] && { BASH_ENV: join(bin, 'hide') }) };
   const { status, stdout, stderr } = spawnSync(
     'bash',
     ['-c', 'echo $$ >pid; exec bash "$@"', 'bash', script, ...args],

@@ -55,6 +55,12 @@ describe.each([
     expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
   });
 
+  test.each(['dig', 'curl'])('without %s, the script does not claim that users have moved', (missing) => {
+    const { code, said } = move({ missing }, withCron);
+    expect([code, said]).toEqual([0, expect.stringMatching(/not installed here.*== NOT CONFIRMED that users reach/s)]);
+    expect(said).not.toContain('DONE');
+  });
+
   test.each([
     ['Disabled', 0],
     ['Disabling', 1],

@@ -42,7 +42,7 @@ propose_method() {
     die "DO NOT MOVE: $PROGRESS. What fails there are AWS APIs, and a move would cut users off.
 If you know better: bash $SCRIPT failover"
   fi
-  if [ -n "$WRITE_URL" ] && has_command dig && has_command curl && is_served; then
+  if [ -n "$WRITE_URL" ] && can_probe && is_served; then
     die "DO NOT MOVE: the resolvers lead to $TO already, and a write there was taken. Add capacity in $TO: a failover would lose writes.
 If other users still fail: bash $SCRIPT failover"
   fi

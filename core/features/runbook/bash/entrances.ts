@@ -65,7 +65,7 @@ is_entrance_healthy() {
   [ "$TURNED_AWAY" = yes ] && is_closed_to_caller && PROGRESS="NOT CHECKED: $HEALTH_URL turns this computer away. Try it from where users are"
 }
 verify_entrance() {
-  if ! has_command dig || ! has_command curl; then log "NOT CHECKED: $ALL_NAMES must lead to $TO_TARGET" && return; fi
+  if ! can_probe; then log "NOT CHECKED: $ALL_NAMES must lead to $TO_TARGET" && return; fi
   wait_for 420 "$RECORD" is_dns_switched || die "$LAGGING_HOST must lead to $TO_TARGET: $\{PROGRESS# }"
   [ "$HAS_HEALTH_URL" = yes ] || { log "NOT CHECKED: the health of $RECORD, which has no healthUrl" && return; }
   wait_for "$VERIFY_TIMEOUT_S" "$RECORD" is_entrance_healthy || die "$PROGRESS"
