@@ -15,7 +15,7 @@ async function checkReadiness(story: Story): Promise<string> {
 
 const FAILURE = 'test write fails in us-west-2 (HTTP 500)';
 
-test('a standby that cannot write fails readiness and the drill, until it is repaired', () =>
+test('a standby that cannot write fails readiness and the drill, until it is repaired and drilled again', () =>
   play(['no-compute'], async (story) => {
     const repair = await story.begin('standby-cannot-write');
     expect(await checkReadiness(story)).toMatch(/NOT READY.*test write fails in us-west-2/s);
@@ -24,8 +24,9 @@ test('a standby that cannot write fails readiness and the drill, until it is rep
     expect(drill?.ended?.outcome).toBe('failed');
     expect(drill?.steps.get('health-checks')?.detail).toContain(FAILURE);
     repair();
-    expect(await checkReadiness(story)).not.toContain(FAILURE);
+    expect(await checkReadiness(story)).toMatch(/NOT READY, 1 problem.*failed in the drill/s);
     expect((await story.run('drill shop'))?.ended?.outcome).toBe('succeeded');
+    expect(await checkReadiness(story)).not.toContain(FAILURE);
   }));
 
 test('a cold standby gets no test write, and its drill still passes', () =>
