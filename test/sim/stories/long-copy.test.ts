@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { findNoSkipReason } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { OWN_STEPS, withSteps } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
 import { atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { skipTime } from '../../../sandbox/world/schedules.ts';
@@ -153,6 +154,22 @@ test.each(KINDS)('Retry starts no tasks on a database that was promoted during t
     expect(story.readUsers()).toEqual([`${STANDBY} ok>${STANDBY}`]);
   }),
 );
+
+test('a failback stops calling the team’s capacity function once home’s replica is promoted', async () => {
+  const addStep = withSteps({ capacity: { ...OWN_STEPS.capacity, on: ['failback'] } });
+  const tell = async (story: Story): Promise<void> => {
+    await beginCopy(story, 'failback', 0.1);
+    await story.attendUntil(() => story.world.ownCalls.length > 1);
+    await story.begin('hand:follower-promoted');
+    await story.wait(0.5);
+    const callCount = story.world.ownCalls.length;
+    await story.wait(8);
+    expect(story.world.ownCalls).toHaveLength(callCount);
+    expect(getNewest(story)?.steps.get('own-capacity')?.pause?.why).toContain('was promoted outside Muster');
+  };
+  const setup = { replica: 'postgres', ownSteps: 'capacity', ownCapacity: 'never-done' };
+  expect(await tellStory(addStep(buildShape(['replica', 'ecs', 'record'])), tell, { setup })).toEqual([]);
+});
 
 test('a failback moves no users to a replica that was promoted while it waited for its last approval', () =>
   play('replica', async (story) => {
