@@ -5,6 +5,7 @@ import { doChecksPass, getChecks } from '../../../core/plan/checks.ts';
 import { isClosed } from '../../../core/plan/closed.ts';
 import { getRegionPlacement } from '../../../core/plan/placement.ts';
 import { isGateSkipped } from '../../../core/steps/diagnosis/gate.ts';
+import { hasRoute53AcceptedChange } from '../../../core/steps/switch-traffic/users-stayed.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { observeLoadBalancers } from '../gate/observe-load-balancers.ts';
 
@@ -12,16 +13,19 @@ import { observeLoadBalancers } from '../gate/observe-load-balancers.ts';
  * Returns why users are better off where they are, after a wait for Route 53. That wait can take hours, and often ends
  * because home is back. The gate does not cover it: it checks neither a paused step nor a move out of a lost region.
  */
-export async function findFailingTarget({
-  configuredApp,
-  now_ms,
-  operation,
-  state,
-}: StepContext): Promise<string | undefined> {
-  const { noReturn, plan } = operation;
+export async function findFailingTarget(
+  { configuredApp, now_ms, operation, state }: StepContext,
+  isSwitchSet: boolean,
+): Promise<string | undefined> {
+  const { noReturn, plan, standingNoReturns } = operation;
   const hasWaited = findOpenWait(state) !== undefined || state?.waitEndedAt !== undefined;
+  // A change that Route 53 fails rules out an abort, although the records still show that it had no effect.
+  const hasOnlyTriedRecords =
+    !isSwitchSet &&
+    !hasRoute53AcceptedChange(operation) &&
+    [noReturn, ...standingNoReturns].every((point) => point?.act.kind === 'point-names');
   const canUsersStay =
-    noReturn === undefined &&
+    (noReturn === undefined || hasOnlyTriedRecords) &&
     getMoveRules(plan).decidingStep === 'switch-traffic' &&
     listSingleWriterTables(configuredApp).length === 0;
   if (!hasWaited || !canUsersStay || isGateSkipped(operation)) return undefined;

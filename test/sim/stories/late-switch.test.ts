@@ -38,3 +38,37 @@ test('users stay at home past the step’s time limit, and a second loss of home
     await story.wait(5);
     expect(story.pages.slice(pageCount)).toContainEqual(expect.stringContaining('ALARM'));
   }));
+
+test.each([
+  ['no-compute', 'repair'],
+  ['ecs', 'repair'],
+  ['ecs', 'failback'],
+] as const)(
+  'users also stay at home after Route 53 has failed the change itself: %s, until a %s',
+  async (compute, exit) => {
+    const broken = await tellStory(buildShape(['no-db', compute, 'record']), async (story) => {
+      const acceptChanges = await story.begin('records-refused');
+      story.setHomeServes(false);
+      await story.wait(2);
+      await story.ask('promote shop');
+      await story.attendUntil(({ steps }) => steps.get('switch-traffic')?.status === 'paused');
+      expect(story.findOpenOperation()?.noReturn).toBeDefined();
+      const repair = await story.begin('standby-fails', failApplication('standby', { status: 503, share: 0.9 }));
+      story.setHomeServes(true);
+      await story.wait(5);
+      acceptChanges();
+      await story.wait(6);
+      expect(story.readUsers()).toEqual([expect.stringMatching(/^us-east-2 ok/)]);
+      if (exit === 'repair') repair();
+      else {
+        await story.wait(12);
+        expect(story.readSlack(story.now_ms() - 12 * 60_000)).toContain('/dr failback shop');
+        await story.ask('failback shop');
+      }
+      await story.people.attend('approve', 20);
+      expect(story.readUsers()).toEqual([expect.stringContaining(exit === 'repair' ? 'us-west-2 ok' : 'us-east-2 ok')]);
+      expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
+    });
+    expect(broken).toEqual([]);
+  },
+);
