@@ -10,12 +10,13 @@ import {
 } from '../wire.ts';
 import { directError, directInput, directOutput } from './direct.ts';
 import type { CallRecord, Fault, FaultPoint, FaultRule } from './faults.ts';
+import { isKnownRegion } from './places.ts';
 import type { Rates } from './rates.ts';
 import { Recorder } from './recorder.ts';
 import { AwsError, type Call, type Service } from './service.ts';
 import { identify, type KnownIdentities, SAYS_STALE, type Stale, signerOf } from './signer.ts';
 import type { StaleReads } from './stale-reads.ts';
-import { type Address, addressOf, addressOfHost, isRegion, scopeOf } from './wire/address.ts';
+import { type Address, addressOf, addressOfHost, scopeOf } from './wire/address.ts';
 import { type OpenedRequest, openRequest, writeOutput } from './wire/codec.ts';
 import { foreignError, writeError } from './wire/errors.ts';
 import { modelOf, type OperationModel, type ServiceModel } from './wire/model.ts';
@@ -26,6 +27,8 @@ interface EndpointOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly accountId: string;
+  /** Regions that exist although places.ts lacks them. */
+  readonly newRegions?: readonly string[] | undefined;
   /** The services of the other accounts. An account sees its own resources only. */
   readonly others?: ReadonlyMap<string, readonly Service[]>;
   /** If left out, every request is made in `accountId`, whatever its access key. */
@@ -161,6 +164,8 @@ export function createEndpoint(options: EndpointOptions): Endpoint {
     const headers = { ...response.headers, date: new Date(clock.now_ms()).toUTCString() };
     return request.method === 'HEAD' ? { ...response, headers, body: new Uint8Array() } : { ...response, headers };
   };
+
+  const isRegion = (name: string): boolean => isKnownRegion(name) || options.newRegions?.includes(name) === true;
 
   const answer = async (request: WireRequest, from: Caller, requestId: string): Promise<WireResponse> => {
     const address = addressOf(request);

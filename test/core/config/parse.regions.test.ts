@@ -7,6 +7,7 @@ import {
   REGIONS,
 } from '../../../core/base/config/regions.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
+import { isKnownRegion } from '../../../simulator/aws/places.ts';
 import { HOME, STANDBY, YAML } from '../fixture.ts';
 
 /** The example with its regions exchanged, also in ARNs and host names. */
@@ -16,6 +17,10 @@ const problemsOf = (yaml: string): Readonly<Record<string, string>> => {
   const result = parseConfig(yaml);
   return result.ok ? {} : Object.fromEntries(result.failure.map(({ key, fix }) => [key, fix]));
 };
+
+test('the simulator has every commercial region', () => {
+  expect(REGIONS.filter(isKnownRegion)).toEqual(REGIONS.filter((region) => getRegionPartition(region) === 'aws'));
+});
 
 test('the region list matches the CDK’s, excluding isolated partitions', () => {
   const known = RegionInfo.regions.filter(({ partition = '' }) => !partition.startsWith('aws-iso'));

@@ -1,4 +1,5 @@
 import * as schemas from '@aws-sdk/client-route-53';
+import { regionOfResolver } from '../../places.ts';
 import type { Operation, Service } from '../../service.ts';
 import {
   type Answer,
@@ -13,7 +14,6 @@ import { Checks } from './checks.ts';
 import { type AwsName, Propagation, type Route53Links } from './links.ts';
 import { fqdn } from './names.ts';
 import { zoneOperations } from './operations.ts';
-import { regionOfResolver } from './places.ts';
 import { createProtectionOperations } from './protections.ts';
 import type { NameServer, Zone } from './records.ts';
 import { TargetHealth } from './target-health.ts';

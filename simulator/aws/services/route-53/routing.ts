@@ -2,8 +2,9 @@
  * Which of several record sets of one name and type answers: the Developer Guide's "Choosing a routing policy" and "How
  * Amazon Route 53 chooses records when health checking is configured".
  */
+
+import { distance, placeOf } from '../../places.ts';
 import { fqdn } from './names.ts';
-import { distance, placeOf } from './places.ts';
 import { policyOf, type RecordSet } from './records.ts';
 import { type Lookup, MAX_DEPTH } from './view.ts';
 

@@ -1,6 +1,6 @@
 import type { Change, GeoLocation, ResourceRecordSet } from '@aws-sdk/client-route-53';
+import { CONTINENTS, isKnownRegion } from '../../places.ts';
 import { AwsError } from '../../service.ts';
-import { CONTINENTS, isKnownRegion } from './places.ts';
 import { policiesOf, policyOf, type RecordSet, stored } from './records.ts';
 
 /** Routing policies that exist in Route 53 and are not simulated. */
