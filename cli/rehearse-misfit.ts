@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Config } from '../core/base/config/schema.ts';
+import { quoteIfNeeded } from '../core/base/shell.ts';
 import { formatList } from '../core/engine/format/block-kit.ts';
 import { InvalidConfigError } from '../infra/config-file.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
@@ -8,7 +9,7 @@ import { loadConfigOrExample } from './artifacts.ts';
 import { UsageError } from './usage.ts';
 
 export const formatExampleAdvice = (kind: string, name: string): string =>
-  `To play it on the example, run: npx --no-install muster rehearse ${kind} --scenario ${name} --config ${relative('.', resolvePackagePath('muster.yaml'))}`;
+  `To play it on the example, run: npx --no-install muster rehearse ${kind} --scenario ${name} --config ${quoteIfNeeded(relative('.', resolvePackagePath('muster.yaml')))}`;
 
 const isMapping = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);

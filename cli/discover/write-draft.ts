@@ -1,4 +1,5 @@
 import { dirname, relative, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { resolvePackagePath } from '../../infra/package-path.ts';
 import { writeWholeFile } from '../files.ts';
 
@@ -8,12 +9,16 @@ const SCHEMA_FILE = 'muster.schema.json';
 export const writeDraftConfigFile = (file: string, text: string, shouldOverwrite: boolean): Promise<void> =>
   writeWholeFile(
     file,
-    text.replace(`$schema=./${SCHEMA_FILE}`, `$schema=${getRelativeSchemaPath(file)}`),
+    text.replace(
+      `$schema=./${SCHEMA_FILE}`,
+      () => `$schema=${formatSchemaLink(file, resolvePackagePath(SCHEMA_FILE))}`,
+    ),
     shouldOverwrite,
   );
 
-/** Returns the path of the JSON schema, relative to the folder of `file`. */
-function getRelativeSchemaPath(file: string): string {
-  const path = relative(dirname(resolve(file)), resolvePackagePath(SCHEMA_FILE)).replaceAll('\\', '/');
+/** Returns the schema's path from the folder of `file`. yaml-language-server cuts a path at a space, so such a one becomes a URL. */
+export function formatSchemaLink(file: string, schemaFile: string): string {
+  const path = relative(dirname(resolve(file)), schemaFile).replaceAll('\\', '/');
+  if (/\s/.test(path)) return pathToFileURL(schemaFile).href;
   return path.startsWith('.') ? path : `./${path}`;
 }

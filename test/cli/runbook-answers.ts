@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
@@ -64,8 +64,9 @@ export function play(script: string, args: readonly string[], typed: string, ans
     'date',
     `case "$*" in *%s*) read -r now 2>/dev/null <clock || now=1000; echo $((now + ${script === 'failback.sh' ? 9_000 : 600})) | tee clock ;; *) echo 00:00:00 ;; esac`,
   );
+  mkdirSync(join(folder, dirname(script)), { recursive: true });
   for (const { name, text } of renderRunbook({ ...config, applications: { shop: app } }, 'shop')) {
-    writeFileSync(join(folder, name), text);
+    writeFileSync(join(folder, dirname(script), name), text);
   }
   // The answer `missing` names a program that the script does not find, although this machine may have it.
   put('hide', `command() { [ "$*" != '-v ${answers['missing']}' ] && builtin command "$@"; }`);

@@ -191,3 +191,12 @@ describe('further entrances', () => {
     });
   });
 });
+
+test('a script in a folder with a space prints commands that can be pasted', () => {
+  const { said } = play('My Runbooks/promote-dr.sh', ['switchover'], 'shop', {
+    'switchover-global-cluster': 'moving',
+    'switchover-global-cluster.changes': formatGlobalCluster(STANDBY, STANDBY),
+    curl: '200',
+  });
+  expect(said).toContain('bash My\\ Runbooks/promote-dr.sh idle');
+});

@@ -20,7 +20,7 @@ const REGION = 'us-west-2';
 const CALLER = { name: 'person:ana', region: undefined };
 
 /** Reports its arguments and its environment to the test, which answers with its exit status. */
-const CDK = `#!${process.execPath}
+const CDK = `#!/usr/bin/env node
 const body = JSON.stringify({ args: process.argv.slice(2).join(' '), env: process.env });
 fetch(process.env.AWS_ENDPOINT_URL + '/cdk', { method: 'POST', body }).then(async (answer) => process.exit(Number(await answer.text())));
 `;

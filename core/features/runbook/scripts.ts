@@ -153,7 +153,8 @@ function renderHeader(app: ApplicationConfig, fileName: string, purpose: string,
 ${usageLines.join('\n')}
 # shellcheck disable=SC2016,SC2034,SC2317
 set -uo pipefail
-SCRIPT=$0
+# The script's path, quoted for the commands that it prints.
+printf -v SCRIPT %q "$0"
 ACTION=\${1:-}
 case $ACTION in ${argumentPattern}) ;; *) sed -n '2,/^# shell/p' "$0"; exit 2 ;; esac`;
 }
