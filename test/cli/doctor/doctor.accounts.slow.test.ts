@@ -42,6 +42,7 @@ test('doctor reports an application as unknown if the credentials belong to anot
       what: `shop lives in account ${ELSEWHERE.id}, and these credentials are of ${ACCOUNT}`,
       todo: expect.stringMatching(new RegExp(`credentials of account ${ELSEWHERE.id}.*Access-${ELSEWHERE.id}`)),
     }),
+    expect.objectContaining({ status: 'warn', what: 'the hourly checks have not run yet' }),
   ]);
   expect(area(said, 'application blog').map((each) => each.status)).toContain('ok');
   expect(area(said, 'deployment').map((each) => each.status)).toContain('ok');
