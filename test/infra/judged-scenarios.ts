@@ -3,6 +3,7 @@ import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { getShopScenario } from '../sim/both-regions.ts';
+import { BLOG_DRILL_SCENARIO } from './blog-drill-scenario.ts';
 import { READINESS_OF_CONTROLS_SCENARIO, READINESS_SCENARIO } from './readiness-scenario.ts';
 import { PIN_REMINDER_SCENARIO, REMINDERS_SCENARIO } from './reminders-scenario.ts';
 import { SELF_TEST_SCENARIO } from './self-test-scenario.ts';
@@ -30,6 +31,7 @@ const VARIED = [
 /** The scenarios that no test gives to `play` of test/sim/runs.ts, which would judge their calls. */
 export const UNPLAYED_SCENARIOS: readonly Scenario[] = [
   ...LISTED.filter(({ name }) => VARIED.includes(name)),
+  BLOG_DRILL_SCENARIO,
   READINESS_SCENARIO,
   READINESS_OF_CONTROLS_SCENARIO,
   ...READINESS_OF_SWITCHES_SCENARIOS,
