@@ -5,14 +5,14 @@
 
 /**
  * Returns whether an answer of the application passes a check. A redirect may lead to an error page, so it passes only
- * at an address that has always redirected (core/plan/redirects.ts).
+ * at an address that has always redirected (core/plan/health/redirects.ts).
  */
 export const doesStatusPass = (status: number, { mayRedirect = false } = {}): boolean =>
   (status >= 200 && status < 300) || (mayRedirect && isRedirectStatus(status));
 
 export const isRedirectStatus = (status: number): boolean => status >= 300 && status < 400;
 
-/** Returns whether access control sends this status. It is excused only if both regions refuse (core/plan/closed.ts). */
+/** Returns whether access control sends this status. It is excused only if both regions refuse (core/plan/health/closed.ts). */
 export const isRefusalStatus = (status: number): boolean => status === 401 || status === 403;
 
 /** Returns whether a wrong path gets this status. A REST API of API Gateway answers 403 for a missing route. */

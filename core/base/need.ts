@@ -1,6 +1,6 @@
 /**
  * An API that a move needs in order to connect users to the writer. Best-effort calls do not count. Each kind of
- * compute, traffic and switch declares its needs in its rules, and core/plan/needs.ts collects them for a move.
+ * compute, traffic and switch declares its needs in its rules, and core/plan/assessment/needs.ts collects them for a move.
  */
 export type Need = RegionNeed | DriverNeed;
 

@@ -1,4 +1,4 @@
-import type { UsersObserved } from '../plan/users.ts';
+import type { UsersObserved } from '../plan/placement/users.ts';
 import type { Block } from './format/block-kit.ts';
 import type { Outage } from './report.ts';
 

@@ -1,5 +1,5 @@
+import { isOutage } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
-import { isOutage } from '../plan/users.ts';
 import type { Note } from './notes.ts';
 import type { Operation } from './operation.ts';
 

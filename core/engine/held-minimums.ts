@@ -1,7 +1,7 @@
 import { type Capacity, HOLD_MIN_CAPACITY_MINUTES } from '../aws/capacity.ts';
 import { servesBoth } from '../base/config/serves.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
-import { isWorkerService } from '../plan/capacity-calls.ts';
+import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { isAdjustmentDue } from './adjustment-due.ts';
 import { findIntentHolder, getIntent, isSuccessfulMove } from './intent.ts';

@@ -1,4 +1,4 @@
-import { isOutage } from '../plan/users.ts';
+import { isOutage } from '../plan/placement/users.ts';
 import type { StepState } from './folds/steps.ts';
 import type { Operation } from './operation.ts';
 import { listUserObservations } from './users.ts';

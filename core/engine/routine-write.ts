@@ -1,9 +1,14 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { needsWritesStopped } from '../data/kinds.ts';
-import { canWriteIfRoutedTo, getRegionPlacement, listPossibleUserRegions, type Placement } from '../plan/placement.ts';
+import {
+  canWriteIfRoutedTo,
+  getRegionPlacement,
+  listPossibleUserRegions,
+  type Placement,
+} from '../plan/placement/placement.ts';
+import { summarizeUsers, type UnverifiedMove } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
-import { summarizeUsers, type UnverifiedMove } from '../plan/users.ts';
 import { findIntendedRegion } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { findPartnerWait, hasMoveBegun } from './partner-wait.ts';

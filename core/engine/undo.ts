@@ -8,7 +8,7 @@ import { compareByTime } from '../base/order.ts';
 import { getResourceKey } from '../base/resources.ts';
 import { getOtherSide, getSide, type Side } from '../base/side.ts';
 import { hasDatabase } from '../data/kinds.ts';
-import { isWorkerService } from '../plan/capacity-calls.ts';
+import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { getIntent, isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
 import type { Operation } from './operation.ts';

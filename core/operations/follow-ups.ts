@@ -14,12 +14,12 @@ import type { Operation } from '../engine/operation.ts';
 import type { Readiness } from '../engine/readiness.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
 import { getApprovedApp } from '../engine/terms.ts';
-import { findPartedRegion } from '../plan/old-writer.ts';
-import type { Placement } from '../plan/placement.ts';
+import type { WatchFindings } from '../plan/assessment/watch-findings.ts';
+import { hasNothingToFence, staysRunningWhenLeft } from '../plan/capacity/without-services.ts';
+import { findPartedRegion } from '../plan/placement/old-writer.ts';
+import type { Placement } from '../plan/placement/placement.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
-import type { WatchFindings } from '../plan/watch-findings.ts';
-import { hasNothingToFence, staysRunningWhenLeft } from '../plan/without-services.ts';
 import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
 import {
   findFencedTimeBeforeUnreachable,

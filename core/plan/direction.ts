@@ -4,8 +4,8 @@ import { getDatabaseRules } from '../data/kinds.ts';
 import { isStandbyRebuild } from '../data/rebuild.ts';
 import { reverseSwitch } from '../drivers/switches.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import type { Topology } from './placement/topology.ts';
 import type { Plan } from './plan.ts';
-import type { Topology } from './topology.ts';
 
 /**
  * Returns an application oriented for a plan: the source region becomes `home`, and the target region `standby`.

@@ -5,7 +5,7 @@ import { containerImagesCheck } from '../compute/container-images.ts';
 import { ec2ImagesCheck } from '../compute/ec2/checks/launch.ts';
 import { AURORA_HOME_CHECKS } from '../data/aurora-global/checks.ts';
 import { REPLICA_HOME_CHECKS } from '../data/rds-replica/checks.ts';
-import type { HomeFinding } from './topology.ts';
+import type { HomeFinding } from './placement/topology.ts';
 
 const DATABASE_CHECKS: Readonly<Record<DatabaseConfig['kind'], readonly ReadinessCheck[]>> = {
   'aurora-global': AURORA_HOME_CHECKS,

@@ -9,10 +9,10 @@ import type { FailbackDecision } from '../data/database-plan.ts';
 import { findDeadAddress } from '../traffic/dead-address.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findMissingRecordProblem } from '../traffic/record-set-problems.ts';
-import { chooseRefusal } from './obstacles.ts';
-import { toPlacement } from './to-placement.ts';
-import type { HomeFinding, Topology } from './topology.ts';
-import { isOutage, summarizeUsers } from './users.ts';
+import { chooseRefusal } from './assessment/obstacles.ts';
+import { toPlacement } from './placement/to-placement.ts';
+import type { HomeFinding, Topology } from './placement/topology.ts';
+import { isOutage, summarizeUsers } from './placement/users.ts';
 
 /** Refuses a failback to a dead address, if the records were read. While users are down, the plan only warns. */
 export function checkAddressOfHome(

@@ -2,12 +2,12 @@ import { mayShareUsers } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { LastWriter, UsersStayed } from '../base/last-writer.ts';
 import { formatBothWritten } from '../data/standby-writes.ts';
-import { type Checks, doChecksPass, formatChecks, getChecks } from './checks.ts';
-import { isStandbyEmpty } from './empty-standby.ts';
-import { getRegionPlacement, type Placement } from './placement.ts';
+import { type Checks, doChecksPass, formatChecks, getChecks } from './health/checks.ts';
+import { isStandbyEmpty } from './placement/empty-standby.ts';
+import { getRegionPlacement, type Placement } from './placement/placement.ts';
+import type { Topology } from './placement/topology.ts';
+import { summarizeUsers, type UsersObserved } from './placement/users.ts';
 import { isMoveFromHome, type Plan, type PlanFacts } from './plan.ts';
-import type { Topology } from './topology.ts';
-import { summarizeUsers, type UsersObserved } from './users.ts';
 
 type Regions = Pick<ApplicationConfig, 'home' | 'standby'>;
 

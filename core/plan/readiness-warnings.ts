@@ -1,6 +1,6 @@
 import { ok } from '../base/result.ts';
+import type { Topology } from './placement/topology.ts';
 import { isMove, type PlanResult } from './plan.ts';
-import type { Topology } from './topology.ts';
 
 /** Adds readiness's warnings about the zone's delegation and about workers to a move. The plan and its hash stay the same. Pure. */
 export function withReadinessWarnings(result: PlanResult, { earlier }: Topology): PlanResult {

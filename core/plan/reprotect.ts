@@ -9,9 +9,9 @@ import { findDispute } from '../data/dispute.ts';
 import { checkWriterRuns } from '../data/down-writer.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { checkMayDelete } from '../data/manual-deletion.ts';
-import { toHomeFacts } from './home.ts';
+import { toHomeFacts } from './placement/home.ts';
+import type { Topology } from './placement/topology.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
-import type { Topology } from './topology.ts';
 
 /**
  * Plans to rebuild the database in the region where the application is not intended to run, or returns why that is not

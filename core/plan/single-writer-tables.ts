@@ -3,7 +3,7 @@ import { hasZone } from '../base/config/traffic-zone.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
-import type { Topology } from './topology.ts';
+import type { Topology } from './placement/topology.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
 interface SingleWriterTablesPlan {

@@ -4,7 +4,7 @@ import type { DatabasePlanOrNone } from '../data/database-plan.ts';
 import { getMoveRules, hasDatabase, needsWritesStopped } from '../data/kinds.ts';
 import { formatLostApiWarning } from '../drivers/route53-name.ts';
 import { hasSwitches, listSwitchesOfKind } from '../drivers/switches.ts';
-import { listPossibleUserRegions, type Placement } from './placement.ts';
+import { listPossibleUserRegions, type Placement } from './placement/placement.ts';
 
 type HasDatabasePlan = { readonly database: DatabasePlanOrNone };
 

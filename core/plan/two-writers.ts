@@ -1,7 +1,7 @@
 import { findWriter } from '../aws/topology.ts';
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 import { isStandalone } from '../data/database-state.ts';
-import type { Topology } from './topology.ts';
+import type { Topology } from './placement/topology.ts';
 
 /** The part of an unfence plan that says what people accept (core/plan/unfence.ts). */
 interface AcceptedRisk {

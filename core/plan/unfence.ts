@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, unknown } from '../base/observed.ts';
 import { ok } from '../base/result.ts';
-import { toHomeFacts } from './home.ts';
+import { toHomeFacts } from './placement/home.ts';
+import type { Topology } from './placement/topology.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
-import type { Topology } from './topology.ts';
 import { findTwoWriterRisk } from './two-writers.ts';
 
 /**

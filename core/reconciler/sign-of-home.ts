@@ -1,6 +1,11 @@
 import { hasReachedGoal } from '../engine/goal-state.ts';
 import type { Operation } from '../engine/operation.ts';
-import { getRegionPlacement, isRegionLost, listPossibleUserRegions, type Placement } from '../plan/placement.ts';
+import {
+  getRegionPlacement,
+  isRegionLost,
+  listPossibleUserRegions,
+  type Placement,
+} from '../plan/placement/placement.ts';
 import { getWriterRegion } from '../steps/guard.ts';
 
 /**

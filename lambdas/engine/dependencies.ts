@@ -1,5 +1,5 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
-import type { Placement } from '../../core/plan/placement.ts';
+import type { Placement } from '../../core/plan/placement/placement.ts';
 import type { Environment } from '../base/environment.ts';
 import type { Ledger } from './ledger.ts';
 

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { Topology } from '../../core/plan/topology.ts';
+import type { Topology } from '../../core/plan/placement/topology.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';

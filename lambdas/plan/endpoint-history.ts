@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import type { SuccessHistory } from '../../core/plan/health-answer.ts';
+import type { SuccessHistory } from '../../core/plan/health/health-answer.ts';
+import { mayRedirectAt } from '../../core/plan/health/redirects.ts';
 import type { PlanFacts } from '../../core/plan/plan.ts';
-import { mayRedirectAt } from '../../core/plan/redirects.ts';
 
 export type EndpointHistorySource = (app: ApplicationConfig) => Promise<{
   /** True if the watch has never seen the health endpoint pass at the application's public name. */

@@ -1,6 +1,6 @@
 import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import type { ComputeBatches } from '../compute/client.ts';

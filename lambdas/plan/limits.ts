@@ -1,4 +1,4 @@
-import { COUNTED_CHECKS } from '../../core/plan/checks.ts';
+import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import { type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import { getDatabaseClient } from '../data/kinds.ts';

@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { unknown } from '../../core/base/observed.ts';
 import { listStores } from '../../core/data/stores.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
-import type { Topology } from '../../core/plan/topology.ts';
+import type { Topology } from '../../core/plan/placement/topology.ts';
 import { createBestEffortRetry } from '../base/clients.ts';
 import { formatNoAnswer } from '../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { isMoveShownOnlyByRouting } from '../../core/plan/promoted.ts';
-import type { Topology } from '../../core/plan/topology.ts';
+import { isMoveShownOnlyByRouting } from '../../core/plan/placement/promoted.ts';
+import type { Topology } from '../../core/plan/placement/topology.ts';
 import { toObserved } from '../base/errors.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
 import { getTrafficReader } from '../traffic/kinds.ts';

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { SwitchConfig } from '../../core/base/config/switches.ts';
 import { getSwitchKind } from '../../core/drivers/switches.ts';
-import type { Placement, SwitchPlacement, TimedObservation } from '../../core/plan/placement.ts';
+import type { Placement, SwitchPlacement, TimedObservation } from '../../core/plan/placement/placement.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { getSwitchDriver } from '../drivers/switches.ts';
 import type { WaitForRoute53 } from './route-53-pacer.ts';

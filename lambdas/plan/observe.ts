@@ -2,7 +2,13 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isUnanswered, known, unknown } from '../../core/base/observed.ts';
 import { getDatabaseRules, hasDatabase } from '../../core/data/kinds.ts';
 import { listStores } from '../../core/data/stores.ts';
-import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../core/plan/fill-unknown.ts';
+import { getReplicationLag } from '../../core/plan/loss.ts';
+import {
+  fillUnknownFacts,
+  hasUnknownFacts,
+  rebaseLagAge,
+  withEarlierLag,
+} from '../../core/plan/placement/fill-unknown.ts';
 import {
   doLastTwoSamplesAgree,
   evaluateHomeSamples,
@@ -11,10 +17,9 @@ import {
   type HomeObservation,
   MAX_HOME_SAMPLES,
   type Probe,
-} from '../../core/plan/home.ts';
-import { getReplicationLag } from '../../core/plan/loss.ts';
+} from '../../core/plan/placement/home.ts';
+import type { Topology } from '../../core/plan/placement/topology.ts';
 import type { PlanFacts } from '../../core/plan/plan.ts';
-import type { Topology } from '../../core/plan/topology.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { observeRecordSets } from '../aws/records.ts';
 import { getBestEffortOptions, getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';

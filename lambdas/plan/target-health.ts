@@ -1,9 +1,9 @@
 import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { Side } from '../../core/base/side.ts';
-import { isServedOnlyByWorkers, isWorkerService } from '../../core/plan/capacity-calls.ts';
-import { judgeTargets, type TargetStates } from '../../core/plan/closed-health.ts';
-import type { HealthAnswer } from '../../core/plan/placement.ts';
+import { isServedOnlyByWorkers, isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
+import { judgeTargets, type TargetStates } from '../../core/plan/health/closed-health.ts';
+import type { HealthAnswer } from '../../core/plan/placement/placement.ts';
 import { readTargetStates } from '../aws/targets.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';

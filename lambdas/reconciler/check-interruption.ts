@@ -3,7 +3,7 @@ import { findIntentHolder } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
-import type { Placement } from '../../core/plan/placement.ts';
+import type { Placement } from '../../core/plan/placement/placement.ts';
 import { findSignOfAppAtHome } from '../../core/reconciler/sign-of-home.ts';
 import { findInterruption, wouldUndoMissedMoveHome } from '../../core/steps/interruption.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';

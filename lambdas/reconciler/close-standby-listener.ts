@@ -1,6 +1,6 @@
 import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
 import { findUnfinishedFailback } from '../../core/engine/unfinished-failback.ts';
-import { summarizeUsers } from '../../core/plan/users.ts';
+import { summarizeUsers } from '../../core/plan/placement/users.ts';
 import { checkBakeEnd } from '../../core/steps/guard.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';

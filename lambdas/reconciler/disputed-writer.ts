@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';

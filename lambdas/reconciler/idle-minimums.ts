@@ -3,7 +3,7 @@ import type { Side } from '../../core/base/side.ts';
 import { SIDES } from '../../core/base/side.ts';
 import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
 import { findReturnToBothRegions } from '../../core/engine/rotation.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { findDueRollback, hasLaterPendingRollback } from '../../core/reconciler/due.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';

@@ -1,6 +1,6 @@
 import { listEntranceApps } from '../../core/base/config/entrances.ts';
 import { findRoutingHolder } from '../../core/engine/intent.ts';
-import { getMainDns } from '../../core/plan/main-dns.ts';
+import { getMainDns } from '../../core/plan/placement/main-dns.ts';
 import { listEntrancesLeft } from '../../core/steps/switch-traffic/moved.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';

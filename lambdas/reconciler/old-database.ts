@@ -1,7 +1,7 @@
 import { takesNoWrites } from '../../core/data/database-state.ts';
 import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getRegionPlacement } from '../../core/plan/placement.ts';
+import { getRegionPlacement } from '../../core/plan/placement/placement.ts';
 import { isStandbyDetachedBy } from '../../core/steps/verify/detached-database.ts';
 import type { ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';

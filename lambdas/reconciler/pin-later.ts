@@ -1,5 +1,5 @@
 import { findRoutingHolder, getIntent } from '../../core/engine/intent.ts';
-import { listPossibleUserRegions } from '../../core/plan/placement.ts';
+import { listPossibleUserRegions } from '../../core/plan/placement/placement.ts';
 import { getMilestones, hasPassed } from '../../core/steps/diagnosis/milestones.ts';
 import { HEALTH_CHECK_PINNED_NOTE, lacksConfirmedPin } from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';

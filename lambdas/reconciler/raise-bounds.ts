@@ -8,7 +8,7 @@ import type { Note } from '../../core/engine/notes.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-data.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { applyPlanToApp } from '../../core/plan/targets.ts';
 import { findDueRollback, hasLaterPendingRollback } from '../../core/reconciler/due.ts';
 import { scaleOut } from '../../core/steps/scale-out/definition.ts';

@@ -5,7 +5,7 @@ import { findFenceHolder, findIntentHolder, getIntentFor, isMoveUnderWay } from 
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listFenceActsInForce, planWorkerRestart } from '../../core/engine/undo.ts';
-import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import {
   describeExternalMove,

@@ -4,7 +4,7 @@ import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { canRaiseCapacityLater } from '../../core/reconciler/due.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { hasCapacityNote, listSkippedServices } from '../../core/steps/scale-out/skipped.ts';

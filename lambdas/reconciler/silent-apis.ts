@@ -1,6 +1,6 @@
 import type { FenceDecision } from '../../core/engine/fence/decide.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { isAliveBehindSilentApis } from '../../core/plan/silent-apis.ts';
+import { isAliveBehindSilentApis } from '../../core/plan/placement/silent-apis.ts';
 import {
   findFencedTimeBeforeUnreachable,
   getLatestFenceVerdict,

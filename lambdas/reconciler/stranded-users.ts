@@ -8,7 +8,7 @@ import type { FenceObservation } from '../../core/engine/fence/observation.ts';
 import { hasReachedGoal } from '../../core/engine/goal-state.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { type DesiredSetting, planHomeRestore } from '../../core/engine/undo.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import {
   areUsersStranded,
   canOldRegionServeSafely,

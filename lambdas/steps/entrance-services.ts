@@ -1,6 +1,6 @@
 import { listFurtherEntrances } from '../../core/base/config/entrances.ts';
 import { isRescueMove } from '../../core/engine/entrances.ts';
-import { listEntranceServices } from '../../core/plan/entrance-services.ts';
+import { listEntranceServices } from '../../core/plan/capacity/entrance-services.ts';
 import { readBalancerHosts } from '../aws/targets.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY, withShortTimeout } from '../base/clients.ts';

@@ -1,8 +1,8 @@
 import { findIntentHolder } from '../../core/engine/intent.ts';
 import { areUsersPromoted } from '../../core/engine/rotation.ts';
-import { withUsersInBothRegions } from '../../core/plan/both-regions.ts';
-import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
-import type { Placement } from '../../core/plan/placement.ts';
+import { withUsersInBothRegions } from '../../core/plan/placement/both-regions.ts';
+import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/placement/home.ts';
+import type { Placement } from '../../core/plan/placement/placement.ts';
 import { checkGuardedChange, type GuardedChange, type GuardRefusal } from '../../core/steps/guard.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { loadOperation } from '../engine/ledger.ts';

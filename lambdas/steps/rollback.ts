@@ -4,8 +4,8 @@ import type { Adjustment, Adjustments, FailedAdjustment } from '../../core/aws/c
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getOtherSide } from '../../core/base/side.ts';
 import { type DesiredSetting, getPreviousCapacity } from '../../core/engine/undo.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
-import { getRegionPlacement } from '../../core/plan/placement.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
+import { getRegionPlacement } from '../../core/plan/placement/placement.ts';
 import type { GuardedChange } from '../../core/steps/guard.ts';
 import { createListenerClient } from '../aws/listener.ts';
 import { removeTestRecord } from '../aws/test-record.ts';

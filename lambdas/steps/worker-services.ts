@@ -2,7 +2,7 @@ import type { ServiceObserved } from '../../core/aws/topology.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { isSameResource } from '../../core/base/resources.ts';
-import { findServiceStartStep } from '../../core/plan/capacity-calls.ts';
+import { findServiceStartStep } from '../../core/plan/capacity/capacity-calls.ts';
 import { areWorkersLeftBehind } from '../../core/steps/scale-out/skipped.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap } from './capacity-change.ts';

@@ -1,8 +1,8 @@
 import type { StepState } from '../../core/engine/folds/steps.ts';
 import type { PlanChoice } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { isOutage } from '../../core/plan/placement/users.ts';
 import { isMoveFromHome } from '../../core/plan/plan.ts';
-import { isOutage } from '../../core/plan/users.ts';
 import { findWayBack } from '../../core/steps/diagnosis/way-back.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { Stage } from './stage.ts';

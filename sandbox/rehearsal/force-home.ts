@@ -6,7 +6,7 @@ import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.
 import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../core/base/side.ts';
 import { ACCELERATOR_API_REGION } from '../../core/drivers/accelerator.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import type { Service } from '../../simulator/aws/service.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { getComputeKind } from '../world/kinds/compute.ts';

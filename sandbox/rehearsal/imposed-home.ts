@@ -1,6 +1,6 @@
 import { toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import { DISCONNECT_TIMEOUT_MINUTES, IDLE_BEFORE_DELETE_MINUTES } from '../../core/steps/delete-stale/stale.ts';
 import { CACHE_PROMOTION_MS } from '../../simulator/aws/services/elasticache.ts';

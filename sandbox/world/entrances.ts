@@ -3,7 +3,7 @@ import type { ApplicationConfig, Config, ServiceConfig } from '../../core/base/c
 import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { normalizeHostName } from '../../core/base/host-names.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import type { SeedChanges } from './seed-changes.ts';
 
 /** An entrance as the simulated account has it. */

@@ -3,7 +3,7 @@ import { getMoveRules } from '../../core/data/kinds.ts';
 import { findPauseDecision } from '../../core/engine/approvals.ts';
 import { findFenceHolder } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { lacksServices } from '../../core/plan/without-services.ts';
+import { lacksServices } from '../../core/plan/capacity/without-services.ts';
 import type { Clock } from '../../simulator/clock.ts';
 import type { RunningApplication } from './applications.ts';
 

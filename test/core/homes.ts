@@ -6,7 +6,7 @@ import {
   type HomePartVerdicts,
   type HomeVerdict,
   type Probe,
-} from '../../core/plan/home.ts';
+} from '../../core/plan/placement/home.ts';
 
 /** Probes that say just this of one part. */
 const PROBES: Readonly<Record<HomePart, Readonly<Record<HomePartVerdict, readonly Probe['result'][]>>>> = {

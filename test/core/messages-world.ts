@@ -10,11 +10,11 @@ import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import type { Report } from '../../core/engine/report.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { createTerms } from '../../core/engine/terms.ts';
-import { planPromote } from '../../core/plan/assess-plan.ts';
-import { evaluateHomeSamples, type HomePartVerdicts, type Probe } from '../../core/plan/home.ts';
+import { planPromote } from '../../core/plan/assessment/assess-plan.ts';
+import { NO_FINDINGS } from '../../core/plan/assessment/watch-findings.ts';
+import { evaluateHomeSamples, type HomePartVerdicts, type Probe } from '../../core/plan/placement/home.ts';
+import type { Topology } from '../../core/plan/placement/topology.ts';
 import { hashPlan } from '../../core/plan/plan.ts';
-import type { Topology } from '../../core/plan/topology.ts';
-import { NO_FINDINGS } from '../../core/plan/watch-findings.ts';
 
 import { abortsOf } from './fixture.ts';
 import { HOMES, homeOf } from './homes.ts';

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { HealthAnswer, Placement, RegionPlacement } from '../../core/plan/placement.ts';
+import type { HealthAnswer, Placement, RegionPlacement } from '../../core/plan/placement/placement.ts';
 import { HOME, later, STANDBY, shop } from './fixture.ts';
 
 /** The example with its `orders` as a worker service, and a cron. */

@@ -4,7 +4,7 @@ import {
   type HealthAnswer,
   type Placement,
   type RegionPlacement,
-} from '../../core/plan/placement.ts';
+} from '../../core/plan/placement/placement.ts';
 import { later } from './fixture.ts';
 
 export const HOME = 'us-east-1';

@@ -3,7 +3,7 @@ import { known } from '../../core/base/observed.ts';
 import { hashTerms } from '../../core/engine/terms.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import { planFailback } from '../../core/plan/failback.ts';
-import type { Topology } from '../../core/plan/topology.ts';
+import type { Topology } from '../../core/plan/placement/topology.ts';
 import {
   database,
   digest,

@@ -2,7 +2,7 @@ import { bash } from '../../base/shell.ts';
 
 /**
  * Returns the runbook's bash functions that read and move an Aurora global database. They mirror method.ts,
- * core/plan/proposal.ts and lambdas/steps/promote-database/step.ts.
+ * core/plan/assessment/proposal.ts and lambdas/steps/promote-database/step.ts.
  */
 export const renderDatabaseCallsBash = (): string => bash`
 # ---- The database ----

@@ -1,4 +1,4 @@
-import { isWorkerService } from '../../plan/capacity-calls.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { stopsBothRegions } from '../../plan/switches.ts';
 import { decideFence, type FenceDecision, type FenceScope } from './decide.ts';
 import type { FenceObservation } from './observation.ts';

@@ -1,4 +1,4 @@
-import type { HomeVerdict } from '../../plan/home.ts';
+import type { HomeVerdict } from '../../plan/placement/home.ts';
 import { isFenceConfirmed } from '../fence/observation.ts';
 import type { EventData, LedgerEvent } from '../ledger.ts';
 

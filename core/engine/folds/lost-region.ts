@@ -1,4 +1,4 @@
-import type { HomeVerdict } from '../../plan/home.ts';
+import type { HomeVerdict } from '../../plan/placement/home.ts';
 import type { PlanWithFacts } from '../../plan/plan.ts';
 import type { LedgerEvent } from '../ledger.ts';
 import type { HomeHistory } from './home.ts';

@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { isNotFound } from '../../base/observed.ts';
-import { assessMove } from '../../plan/assess-move.ts';
-import { listLikelyNeeds, listNeeds } from '../../plan/needs.ts';
-import { findPartedRegion } from '../../plan/old-writer.ts';
-import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/placement.ts';
+import { assessMove } from '../../plan/assessment/assess-move.ts';
+import { listLikelyNeeds, listNeeds } from '../../plan/assessment/needs.ts';
+import { findPartedRegion } from '../../plan/placement/old-writer.ts';
+import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/placement/placement.ts';
 import type { PlanResult } from '../../plan/plan.ts';
 import type { Reason } from './reasons.ts';
 

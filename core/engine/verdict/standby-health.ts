@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import type { EarlierEvidence } from '../../plan/assessment.ts';
-import { isServedOnlyByWorkers, isWorkerService } from '../../plan/capacity-calls.ts';
-import { isClosed } from '../../plan/closed.ts';
-import { areUsersServedPastBothDoors } from '../../plan/count-checks.ts';
-import { isStandbyEmpty, listLoadBalancedServices } from '../../plan/idle-services.ts';
-import { doesRegionPass } from '../../plan/missed-probe.ts';
-import { getApplicationAnswer, isRegionLost, type Placement } from '../../plan/placement.ts';
+import type { EarlierEvidence } from '../../plan/assessment/assessment.ts';
+import { isServedOnlyByWorkers, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { isStandbyEmpty, listLoadBalancedServices } from '../../plan/capacity/idle-services.ts';
+import { isClosed } from '../../plan/health/closed.ts';
+import { areUsersServedPastBothDoors } from '../../plan/health/count-checks.ts';
+import { doesRegionPass } from '../../plan/health/missed-probe.ts';
+import { getApplicationAnswer, isRegionLost, type Placement } from '../../plan/placement/placement.ts';
 import type { StandbyHealth } from '../standby-evidence.ts';
 import { judgeHealthPage } from './standby.ts';
 

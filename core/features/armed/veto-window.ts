@@ -1,7 +1,7 @@
 import type { VetoPoll, VetoWindow } from '../../engine/armed.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { hasRegionAnswered } from '../../plan/placement.ts';
+import { hasRegionAnswered } from '../../plan/placement/placement.ts';
 import {
   type ArmedDecision,
   type ArmedFacts,

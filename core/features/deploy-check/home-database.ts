@@ -2,8 +2,8 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
 import { hasActiveCounts } from '../../data/dispute.ts';
 import { findNewestData } from '../../data/newest-data.ts';
-import { toWriterPlacement } from '../../plan/to-placement.ts';
-import type { Topology } from '../../plan/topology.ts';
+import { toWriterPlacement } from '../../plan/placement/to-placement.ts';
+import type { Topology } from '../../plan/placement/topology.ts';
 
 /**
  * - `old-database`: the standby has a writer in use, and home's database does not follow it.

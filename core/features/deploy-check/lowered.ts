@@ -9,7 +9,7 @@ import { findReturnToBothRegions, findStandingTakeOut } from '../../engine/rotat
 import { getApprovedAppOr } from '../../engine/terms.ts';
 import { planRollback } from '../../engine/undo.ts';
 import { isWithheldByMode } from '../../engine/withheld.ts';
-import { isWorkerService } from '../../plan/capacity-calls.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 import { findDueHomeRestore, findDueRollback } from '../../reconciler/due.ts';
 import { findBake } from '../../slack/bake.ts';

@@ -8,7 +8,7 @@ import { EC2_LOAD_READER } from '../../compute/ec2/checks.ts';
 import { ECS_LOAD_READER } from '../../compute/ecs/checks/quotas.ts';
 import { EKS_LOAD_READER } from '../../compute/eks/checks.ts';
 import { FUNCTION_LOAD_READER } from '../../compute/function/checks.ts';
-import { findServiceGrowth, formatServiceGrowth, type ServiceGrowth } from '../../plan/load.ts';
+import { findServiceGrowth, formatServiceGrowth, type ServiceGrowth } from '../../plan/capacity/load.ts';
 import { readEndpointGroup } from '../../traffic/accelerator/checks.ts';
 import { readStandbyCheck } from './checks/both-regions.ts';
 

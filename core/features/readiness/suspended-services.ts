@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { isSameResource } from '../../base/resources.ts';
 import { findIntentHolder, isFencing } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { isWorkerService } from '../../plan/capacity-calls.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { findBake } from '../../slack/bake.ts';
 
 /**

@@ -9,9 +9,9 @@ import { getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { getStepTitleForApp } from '../../engine/format/text.ts';
 import { listSteps } from '../../operations/registry.ts';
-import { isWorkerService } from '../../plan/capacity-calls.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { staysRunningWhenLeft } from '../../plan/capacity/without-services.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { staysRunningWhenLeft } from '../../plan/without-services.ts';
 import { findRotationRules, getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatNeededPrograms, listAdvice } from './advice.ts';
 import {

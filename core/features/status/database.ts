@@ -10,11 +10,11 @@ import {
 } from '../../data/database-state.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { findNewestData, getDatabasesBySide } from '../../data/newest-data.ts';
-import { findRouteToDatabase } from '../../plan/old-writer.ts';
-import { listPossibleUserRegions } from '../../plan/placement.ts';
-import { isStandbyWriterUsed } from '../../plan/standby-use.ts';
-import { toPlacement } from '../../plan/to-placement.ts';
-import type { Topology } from '../../plan/topology.ts';
+import { findRouteToDatabase } from '../../plan/placement/old-writer.ts';
+import { listPossibleUserRegions } from '../../plan/placement/placement.ts';
+import { isStandbyWriterUsed } from '../../plan/placement/standby-use.ts';
+import { toPlacement } from '../../plan/placement/to-placement.ts';
+import type { Topology } from '../../plan/placement/topology.ts';
 import type { DatabaseStatus } from './data.ts';
 
 /** Returns the database as people see it in the status, or null if the application has none. Pure. */

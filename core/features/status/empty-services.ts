@@ -1,9 +1,9 @@
 import { listFurtherEntrances } from '../../base/config/entrances.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { isWorkerService } from '../../plan/capacity-calls.ts';
-import { listLoadBalancedServices } from '../../plan/idle-services.ts';
-import { getRegionPlacement, type Placement } from '../../plan/placement.ts';
-import type { JudgedUsers } from '../../plan/watch-findings.ts';
+import type { JudgedUsers } from '../../plan/assessment/watch-findings.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { listLoadBalancedServices } from '../../plan/capacity/idle-services.ts';
+import { getRegionPlacement, type Placement } from '../../plan/placement/placement.ts';
 
 /**
  * Replaces "serves users" while a service that may stand behind a further entrance runs nothing in the users' region.

@@ -4,7 +4,7 @@ import { isFormerHome } from '../../base/side.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
-import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../../plan/without-services.ts';
+import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../../plan/capacity/without-services.ts';
 import { isOpenForUsers } from '../../steps/fence/stranded-users.ts';
 import { getLatestFenceVerdict, isStopLeftToPeople, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import type { FenceStatus } from './data.ts';

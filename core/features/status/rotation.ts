@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
-import { doChecksPass, getChecks, isAnswerCutShort } from '../../plan/checks.ts';
-import type { Placement } from '../../plan/placement.ts';
-import { canWriteIfRoutedTo, getRegionPlacement } from '../../plan/placement.ts';
-import { isOutage, summarizeUsers } from '../../plan/users.ts';
-import type { WatchFindings } from '../../plan/watch-findings.ts';
+import type { WatchFindings } from '../../plan/assessment/watch-findings.ts';
+import { doChecksPass, getChecks, isAnswerCutShort } from '../../plan/health/checks.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import { canWriteIfRoutedTo, getRegionPlacement } from '../../plan/placement/placement.ts';
+import { isOutage, summarizeUsers } from '../../plan/placement/users.ts';
 import { formatStandbyOut } from '../../traffic/rotation.ts';
 import { findFailingRegion, formatTakeOutCommand } from '../watch/both-regions.ts';
 import type { ApplicationStatus } from './data.ts';

@@ -2,8 +2,8 @@ import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topolog
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Observed } from '../../base/observed.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
-import { isMovedToStandby } from '../../plan/promoted.ts';
-import type { Topology } from '../../plan/topology.ts';
+import { isMovedToStandby } from '../../plan/placement/promoted.ts';
+import type { Topology } from '../../plan/placement/topology.ts';
 import type { ApplicationStatus, ScheduleStatus, ServiceStatus } from './data.ts';
 
 export function listShortServices(topology: Topology, app: ApplicationConfig): readonly string[] {

@@ -6,7 +6,7 @@ import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } f
 import { quoteNotice } from '../../engine/format/notice.ts';
 import { formatDuration, formatSlackDateTime } from '../../engine/format/text.ts';
 import { withoutDeletionCommands } from '../../operations/follow-ups.ts';
-import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
+import { STOPS_NO_SERVICE_TEXT } from '../../plan/capacity/without-services.ts';
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
 import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';

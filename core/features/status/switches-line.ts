@@ -1,6 +1,6 @@
 import { formatLeadsTo } from '../../drivers/switch-state.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import type { Placement } from '../../plan/placement.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
 import type { ApplicationStatus, SwitchStatus } from './data.ts';
 
 export const toSwitchStatuses = (switches: NonNullable<Placement['switches']>): readonly SwitchStatus[] =>

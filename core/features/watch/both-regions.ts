@@ -3,11 +3,11 @@ import { formatCount } from '../../base/units.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import type { Button } from '../../engine/format/block-kit.ts';
 import { plainText } from '../../engine/format/block-kit.ts';
-import { isWorkerService } from '../../plan/capacity-calls.ts';
-import { areChecksMixed, getChecks } from '../../plan/checks.ts';
-import type { Placement } from '../../plan/placement.ts';
-import { canWriteIfRoutedTo, getRegionPlacement } from '../../plan/placement.ts';
-import { listRegionProbes } from '../../plan/users.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { areChecksMixed, getChecks } from '../../plan/health/checks.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import { canWriteIfRoutedTo, getRegionPlacement } from '../../plan/placement/placement.ts';
+import { listRegionProbes } from '../../plan/placement/users.ts';
 
 /** One of two serving regions fails, and the other could take its users. */
 export interface FailingRegion {

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
-import type { Placement } from '../../plan/placement.ts';
-import { summarizeUsers } from '../../plan/users.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import { summarizeUsers } from '../../plan/placement/users.ts';
 import { AVAILABILITIES, type Availability, evaluateAvailability, getSeverity } from './availability.ts';
 
 /** The most checks in one run, and how many of them must report a worse state. */

@@ -1,7 +1,7 @@
 import { hasFront } from '../../aws/front.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { ENTRANCE_PLACES, type EntranceHealth, type EntrancePlace } from '../../plan/entrance-health.ts';
-import { listBalancedServicesIdleAtZero } from '../../plan/idle-services.ts';
+import { listBalancedServicesIdleAtZero } from '../../plan/capacity/idle-services.ts';
+import { ENTRANCE_PLACES, type EntranceHealth, type EntrancePlace } from '../../plan/health/entrance-health.ts';
 
 export interface EntranceAnswer {
   /**

@@ -1,5 +1,5 @@
-import { areChecksMixed, getChecks } from '../../plan/checks.ts';
-import { getRegionPlacement, type Placement } from '../../plan/placement.ts';
+import { areChecksMixed, getChecks } from '../../plan/health/checks.ts';
+import { getRegionPlacement, type Placement } from '../../plan/placement/placement.ts';
 
 /** The failed requests to the health endpoint on the users' path, in one observation. */
 export interface FailedChecks {

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { MoveFacts } from '../../plan/next-move.ts';
-import type { Placement } from '../../plan/placement.ts';
-import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/users.ts';
+import type { MoveFacts } from '../../plan/assessment/next-move.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/placement/users.ts';
 import { collectWatchEvidence, type WatchEvidence } from './availability.ts';
 import { findMoveObstacle } from './move-obstacle.ts';
 import type { WatchUpdate } from './notifications.ts';

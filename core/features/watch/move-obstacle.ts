@@ -7,11 +7,11 @@ import { findDispute } from '../../data/dispute.ts';
 import { checkWriterRuns } from '../../data/down-writer.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { findNewestData, getDatabasesBySide } from '../../data/newest-data.ts';
-import { evaluateHomeSamples } from '../../plan/home.ts';
-import { findPartedRegion } from '../../plan/old-writer.ts';
-import { getRegionPlacement, type Placement } from '../../plan/placement.ts';
-import { isAllInStandby, toStandbyUse } from '../../plan/standby-use.ts';
-import { isOutage, listRegionProbes, summarizeUsers } from '../../plan/users.ts';
+import { evaluateHomeSamples } from '../../plan/placement/home.ts';
+import { findPartedRegion } from '../../plan/placement/old-writer.ts';
+import { getRegionPlacement, type Placement } from '../../plan/placement/placement.ts';
+import { isAllInStandby, toStandbyUse } from '../../plan/placement/standby-use.ts';
+import { isOutage, listRegionProbes, summarizeUsers } from '../../plan/placement/users.ts';
 import type { WatchEvidence } from './availability.ts';
 
 type DataFacts = Pick<PromoteFacts, 'application' | 'database' | 'lastWriter' | 'since'>;

@@ -1,8 +1,8 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
 import type { Mute } from '../../engine/mute.ts';
-import { hasRegionAnswered, isRegionLost, type Placement } from '../../plan/placement.ts';
-import { summarizeUsers } from '../../plan/users.ts';
+import { hasRegionAnswered, isRegionLost, type Placement } from '../../plan/placement/placement.ts';
+import { summarizeUsers } from '../../plan/placement/users.ts';
 import { formatShortLock } from '../../slack/messages/locks.ts';
 import { formatMuteLine, MUTE_LIMIT_TEXT } from '../../slack/messages/mute.ts';
 import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';

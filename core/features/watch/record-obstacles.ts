@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { isFindingOfKind } from '../../checks/finding-ids.ts';
 import { isOfFurtherEntrance, type ReadinessFinding } from '../../engine/readiness.ts';
 import { listUnmovableFindings } from '../../engine/unmovable.ts';
-import { hasRegionAnswered, type Placement } from '../../plan/placement.ts';
+import { hasRegionAnswered, type Placement } from '../../plan/placement/placement.ts';
 
 export interface RecordObstacles {
   /** Set if the last readiness check found that the DNS records do not lead home, so that Muster refuses a failback. */

@@ -5,12 +5,17 @@ import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { listControllers } from '../../engine/set-back.ts';
 import { getStepData } from '../../engine/step-data.ts';
-import { findServiceStartStep } from '../../plan/capacity-calls.ts';
-import { listLoadBalancedServices } from '../../plan/idle-services.ts';
-import { listNamesLeftAtHome } from '../../plan/main-dns.ts';
-import { findOldWriterUse } from '../../plan/old-writer.ts';
-import { getRegionPlacement, listStraySwitches, listWriteRegions, type Placement } from '../../plan/placement.ts';
-import { getPossibleUserAccess } from '../../plan/user-access.ts';
+import { findServiceStartStep } from '../../plan/capacity/capacity-calls.ts';
+import { listLoadBalancedServices } from '../../plan/capacity/idle-services.ts';
+import { listNamesLeftAtHome } from '../../plan/placement/main-dns.ts';
+import { findOldWriterUse } from '../../plan/placement/old-writer.ts';
+import {
+  getRegionPlacement,
+  listStraySwitches,
+  listWriteRegions,
+  type Placement,
+} from '../../plan/placement/placement.ts';
+import { getPossibleUserAccess } from '../../plan/placement/user-access.ts';
 import { verify } from '../../steps/verify/definition.ts';
 import { getTrafficRules } from '../../traffic/kinds.ts';
 

@@ -1,8 +1,8 @@
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
-import type { HomePart, HomePartObservation } from '../../plan/home.ts';
+import type { JudgedUsers } from '../../plan/assessment/watch-findings.ts';
+import type { HomePart, HomePartObservation } from '../../plan/placement/home.ts';
 import type { PlanFacts } from '../../plan/plan.ts';
-import type { JudgedUsers } from '../../plan/watch-findings.ts';
 
 const PART_LABELS = {
   frontDoor: 'users',

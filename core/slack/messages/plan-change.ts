@@ -5,8 +5,8 @@ import { formatDuration, quoteFirstSentence } from '../../engine/format/text.ts'
 import type { Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import { doesDeclineStopTries } from '../../engine/stall.ts';
+import { describeRecovery, isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import type { Plan, PlanWithFacts } from '../../plan/plan.ts';
-import { describeRecovery, isRecoveryNews } from '../../plan/recovery.ts';
 
 /**
  * Returns why approval is requested again, or undefined in the first round. `includesLossFigure` is true if the text

@@ -5,9 +5,9 @@ import { hasTrafficPropagated } from '../../engine/fence/lift.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { isServedOnlyByWorkers } from '../../plan/capacity-calls.ts';
+import { isServedOnlyByWorkers } from '../../plan/capacity/capacity-calls.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
-import { listPossibleUserRegions, type Placement } from '../../plan/placement.ts';
+import { listPossibleUserRegions, type Placement } from '../../plan/placement/placement.ts';
 
 /** Returns whether Muster lets the fenced region serve the users who have not left it. */
 export const isOpenForUsers = (operation: Operation): boolean =>

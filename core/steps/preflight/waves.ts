@@ -3,9 +3,9 @@ import { shortenToSentences } from '../../engine/format/text.ts';
 import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
-import type { Placement } from '../../plan/placement.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import { summarizeUsers } from '../../plan/placement/users.ts';
 import { isMove } from '../../plan/plan.ts';
-import { summarizeUsers } from '../../plan/users.ts';
 
 /** If earlier waves make no progress for this long, the step pauses and asks people whether to keep waiting. */
 const MAX_WAVE_WAIT_MINUTES = 10;

@@ -8,7 +8,7 @@ import {
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { isWorkerService, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
+import { isWorkerService, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity/capacity-calls.ts';
 
 export const prewarm: StepDefinition<'prewarm'> = {
   ...STEP_DEFAULTS,

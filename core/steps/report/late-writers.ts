@@ -1,6 +1,6 @@
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { isWorkerService } from '../../plan/capacity-calls.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { listDoubledWorkers } from '../fence/verdict.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 

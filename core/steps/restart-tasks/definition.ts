@@ -8,7 +8,7 @@ import {
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { canRestartService, listComputeCalls } from '../../plan/capacity-calls.ts';
+import { canRestartService, listComputeCalls } from '../../plan/capacity/capacity-calls.ts';
 
 /** Returns what people must restart themselves, or undefined if Muster can restart all these services. */
 export function formatManualRestart(services: readonly ServiceConfig[]): string | undefined {

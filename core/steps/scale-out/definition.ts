@@ -7,7 +7,7 @@ import {
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { findServiceStartStep, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity/capacity-calls.ts';
 
 export interface ScaleOutData {
   /** Scaling bounds that could not be set or seen, one sentence a service. The reconciler sets them later. */

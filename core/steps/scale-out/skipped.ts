@@ -1,7 +1,7 @@
 import type { ServiceConfig } from '../../base/config/schema.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { findServiceStartStep, isWorkerService } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { canTargetWriteToOldDatabase } from '../../plan/switches.ts';
 import { isTargetRestarted } from '../set-switches/restart.ts';
 

@@ -2,10 +2,10 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Observed } from '../../base/observed.ts';
 import type { Side } from '../../base/side.ts';
-import { doChecksPass, doChecksPassMore, doHalfOfChecksPass, getChecks } from '../../plan/checks.ts';
-import { isClosed } from '../../plan/closed.ts';
-import type { HealthAnswer } from '../../plan/placement.ts';
-import { toClusterPlacement, toWriterPlacement } from '../../plan/to-placement.ts';
+import { doChecksPass, doChecksPassMore, doHalfOfChecksPass, getChecks } from '../../plan/health/checks.ts';
+import { isClosed } from '../../plan/health/closed.ts';
+import type { HealthAnswer } from '../../plan/placement/placement.ts';
+import { toClusterPlacement, toWriterPlacement } from '../../plan/placement/to-placement.ts';
 
 /** The health of both regions and the database's state, observed right before the standby leaves or rejoins the rotation. */
 export interface RotationEvidence extends Readonly<Record<Side, Observed<HealthAnswer>>> {

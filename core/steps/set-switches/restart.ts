@@ -2,7 +2,7 @@ import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.
 import { keepsOldWriterRunning } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { findServiceStartStep } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep } from '../../plan/capacity/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { canTargetWriteToOldDatabase } from '../../plan/switches.ts';
 

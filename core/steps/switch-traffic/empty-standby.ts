@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { isStandbyEmpty } from '../../plan/empty-standby.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
-import type { Placement } from '../../plan/placement.ts';
+import { isStandbyEmpty } from '../../plan/placement/empty-standby.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import type { UsersObserved } from '../../plan/placement/users.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
-import type { UsersObserved } from '../../plan/users.ts';
 
 const listSinceNoReturn = ({ noReturn, users }: Operation): readonly UsersObserved[] =>
   users.filter(({ at }) => noReturn !== undefined && at >= noReturn.at);

@@ -8,7 +8,7 @@ import {
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { findServiceStartStep, listCapacityCalls } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep, listCapacityCalls } from '../../plan/capacity/capacity-calls.ts';
 
 interface UnswitchedWorker {
   readonly worker: string;

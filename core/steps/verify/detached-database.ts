@@ -3,7 +3,7 @@ import { findIntentHolder } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { listUserObservations } from '../../engine/users.ts';
-import type { UsersObserved } from '../../plan/users.ts';
+import type { UsersObserved } from '../../plan/placement/users.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { getExecutedPlan } from '../promote-database/executed-plan.ts';

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { StandbyHealth } from '../../../core/engine/standby-evidence.ts';
 import { evaluateStandbyHealth } from '../../../core/engine/verdict/standby-health.ts';
-import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
+import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import { sleep } from '../../base/wait-budget.ts';
 import { createFleetClients } from '../../plan/fleet.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { lacksZoneRole } from '../../../core/base/config/zone-roles.ts';
 import { isDenied } from '../../../core/base/observed.ts';
-import { isFailure } from '../../../core/plan/assess-move.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
+import { isFailure } from '../../../core/plan/assessment/assess-move.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';
 import { type ObservationLimits, STATUS_LIMITS } from '../../plan/limits.ts';
 import { type ObserveTopology, observeTopology } from '../../plan/observe.ts';

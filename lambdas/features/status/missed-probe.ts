@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { isAnswerCutShort } from '../../../core/plan/checks.ts';
-import { isStandbyEmpty } from '../../../core/plan/idle-services.ts';
-import { doesRegionPass, isSingleMiss } from '../../../core/plan/missed-probe.ts';
-import { getApplicationAnswer } from '../../../core/plan/placement.ts';
-import { toPlacement } from '../../../core/plan/to-placement.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
+import { isStandbyEmpty } from '../../../core/plan/capacity/idle-services.ts';
+import { isAnswerCutShort } from '../../../core/plan/health/checks.ts';
+import { doesRegionPass, isSingleMiss } from '../../../core/plan/health/missed-probe.ts';
+import { getApplicationAnswer } from '../../../core/plan/placement/placement.ts';
+import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { HealthObserver } from '../../plan/health-observer.ts';
 import { STATUS_LIMITS } from '../../plan/limits.ts';
 

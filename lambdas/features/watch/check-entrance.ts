@@ -6,8 +6,8 @@ import {
 } from '../../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { EntranceAnswer } from '../../../core/features/watch/entrances.ts';
-import { CONCLUSIVE_WAIT_MS, doChecksPass } from '../../../core/plan/checks.ts';
-import type { EntrancePlace } from '../../../core/plan/entrance-health.ts';
+import { CONCLUSIVE_WAIT_MS, doChecksPass } from '../../../core/plan/health/checks.ts';
+import type { EntrancePlace } from '../../../core/plan/health/entrance-health.ts';
 import { createLimiter } from '../../base/limiter.ts';
 import { type HealthSample, sampleHealth } from '../../plan/health-requests.ts';
 

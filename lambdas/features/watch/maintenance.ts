@@ -2,7 +2,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import { findActiveMute } from '../../../core/engine/mute.ts';
 import { listActiveLocks } from '../../../core/engine/person-locks.ts';
 import { type Maintenance, mayNeededRegionBeLost } from '../../../core/features/watch/muted-outage.ts';
-import type { Placement } from '../../../core/plan/placement.ts';
+import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { logError } from '../../base/log.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
 import { readLiveRecords } from '../../engine/live-records.ts';

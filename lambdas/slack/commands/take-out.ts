@@ -3,7 +3,7 @@ import { servesBoth } from '../../../core/base/config/serves.ts';
 import { mayMove } from '../../../core/base/mode.ts';
 import type { Refusal } from '../../../core/base/refusals.ts';
 import { refuse } from '../../../core/base/refusals.ts';
-import { doChecksPass, getChecks, isAnswerCutShort } from '../../../core/plan/checks.ts';
+import { doChecksPass, getChecks, isAnswerCutShort } from '../../../core/plan/health/checks.ts';
 import { refuseServesHome } from '../../../core/plan/rotation.ts';
 import { sanitizeWord } from '../../../core/slack/command-arguments.ts';
 import { HealthObserver } from '../../plan/health-observer.ts';

@@ -3,7 +3,7 @@ import { getSide } from '../../../core/base/side.ts';
 import type { FenceAction, FenceScope } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
 import { findTargetFenceScope } from '../../../core/engine/fence/target.ts';
-import { listServicesToFence } from '../../../core/plan/capacity-calls.ts';
+import { listServicesToFence } from '../../../core/plan/capacity/capacity-calls.ts';
 import { getOtherTargetGroupOwners } from '../../../core/plan/neighbours.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { listListenersToClose } from '../../../core/steps/fence/definition.ts';

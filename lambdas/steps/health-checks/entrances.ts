@@ -6,8 +6,8 @@ import {
 } from '../../../core/base/check-results.ts';
 import { type EntranceApp, listProbedEntrances } from '../../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { getChecks } from '../../../core/plan/checks.ts';
-import { listBalancedServicesIdleAtZero } from '../../../core/plan/idle-services.ts';
+import { listBalancedServicesIdleAtZero } from '../../../core/plan/capacity/idle-services.ts';
+import { getChecks } from '../../../core/plan/health/checks.ts';
 import { isClosedAtHome, sampleEntranceInStandby } from '../../plan/entrances-at-home.ts';
 import { excuseMissingWriter } from './needs-writer.ts';
 

@@ -3,7 +3,7 @@ import type { Result } from '../../../core/base/result.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
-import { formatClosedName } from '../../../core/plan/closed.ts';
+import { formatClosedName } from '../../../core/plan/health/closed.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';
 import { findExperimentId, findIsolationFailure } from '../../../core/steps/isolate/result.ts';
 import { readAlarms } from '../../aws/alarms.ts';

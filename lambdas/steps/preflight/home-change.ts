@@ -1,11 +1,11 @@
 import { isApprovedByMuster } from '../../../core/engine/armed.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';
+import { carryOverFindings, describeRecovery, isRecoveryNews } from '../../../core/plan/assessment/recovery.ts';
+import { judgeUsers } from '../../../core/plan/assessment/watch-findings.ts';
+import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
+import { summarizeUsers } from '../../../core/plan/placement/users.ts';
 import { isHomeUnstoppable } from '../../../core/plan/planned-loss.ts';
-import { carryOverFindings, describeRecovery, isRecoveryNews } from '../../../core/plan/recovery.ts';
-import { toPlacement } from '../../../core/plan/to-placement.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
-import { summarizeUsers } from '../../../core/plan/users.ts';
-import { judgeUsers } from '../../../core/plan/watch-findings.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';

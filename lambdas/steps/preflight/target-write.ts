@@ -2,7 +2,7 @@ import { getSide } from '../../../core/base/side.ts';
 import type { IdleWrite } from '../../../core/checks/check.ts';
 import { isRescueMove } from '../../../core/engine/entrances.ts';
 import { capitalize } from '../../../core/engine/format/text.ts';
-import type { HomeFinding } from '../../../core/plan/topology.ts';
+import type { HomeFinding } from '../../../core/plan/placement/topology.ts';
 import { canHoldMove } from '../../../core/steps/diagnosis/gate.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { tryIdleWrite } from '../../plan/idle-write.ts';

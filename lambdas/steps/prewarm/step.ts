@@ -5,7 +5,7 @@ import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import { canRequestCount } from '../../../core/engine/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/armed.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';

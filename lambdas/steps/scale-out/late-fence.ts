@@ -1,7 +1,7 @@
 import { decideFence, type FenceAction, type FenceDecision } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
-import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import type { ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import { areWorkersLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';

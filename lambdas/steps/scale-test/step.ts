@@ -17,7 +17,7 @@ import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/sc
 import { formatStopAdvice } from '../../../core/base/controllers.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { CHANGE_SHOWS_WITHIN_S } from '../../../core/engine/set-back.ts';
-import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { scaleTest as definition, findReasonForNoShare } from '../../../core/steps/scale-test/definition.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';

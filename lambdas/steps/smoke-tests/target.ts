@@ -6,7 +6,7 @@ import {
 } from '../../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { type Observed, unknown } from '../../../core/base/observed.ts';
-import { listBalancedServicesIdleAtZero } from '../../../core/plan/idle-services.ts';
+import { listBalancedServicesIdleAtZero } from '../../../core/plan/capacity/idle-services.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { isClosedAtHome } from '../../plan/entrances-at-home.ts';
 import { observeClosedStandby, resolveStandbyAddress } from '../probe-standby.ts';

@@ -4,7 +4,7 @@ import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listUserObservations } from '../../../core/engine/users.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
-import { isWorkerService, listServicesToFence } from '../../../core/plan/capacity-calls.ts';
+import { isWorkerService, listServicesToFence } from '../../../core/plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { isForcedMove } from '../../../core/steps/promote-database/forced.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';

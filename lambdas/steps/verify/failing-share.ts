@@ -1,4 +1,4 @@
-import { COUNTED_CHECKS, formatChecks } from '../../../core/plan/checks.ts';
+import { COUNTED_CHECKS, formatChecks } from '../../../core/plan/health/checks.ts';
 
 const ROUNDS = 2;
 /**

@@ -6,7 +6,7 @@ import { parseConfig } from '../../../core/config/parse.ts';
 import { evaluateEndpointGroups } from '../../../core/drivers/accelerator.ts';
 import { evaluateNameRecord } from '../../../core/drivers/route53-name.ts';
 import { findSwitchFault } from '../../../core/drivers/switch-state.ts';
-import { toRoutingPlacement } from '../../../core/plan/to-placement.ts';
+import { toRoutingPlacement } from '../../../core/plan/placement/to-placement.ts';
 import { combineWithSwitch } from '../../../core/traffic/driver-routing.ts';
 import { DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { updateRoutingHistory } from '../../../core/engine/placement-history.ts';
-import type { Placement } from '../../../core/plan/placement.ts';
+import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { HOME, later, STANDBY } from '../fixture.ts';
 
 function observe(at_s: number, result: 'silent' | 'ok', leadsTo: string | null = STANDBY): Placement {

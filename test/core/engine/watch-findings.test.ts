@@ -3,7 +3,7 @@ import type { EventData, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { foldWatchFindings } from '../../../core/engine/watch-findings.ts';
 import { collectWatchEvidence } from '../../../core/features/watch/availability.ts';
-import { NO_FINDINGS } from '../../../core/plan/watch-findings.ts';
+import { NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
 import { approvedOperation, chain, later, shop, timed } from '../fixture.ts';
 import { countedPlacement, HOME, placementOf, STANDBY } from '../placements.ts';
 

@@ -7,7 +7,7 @@ import { formatCostReport } from '../../../core/features/cost/cost-message.ts';
 import { getRehearsalInterval } from '../../../core/features/reminders/round.ts';
 import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
 import { renderNextButtons } from '../../../core/features/status/buttons.ts';
-import { findRegionChosenByHand } from '../../../core/plan/moved-by-hand.ts';
+import { findRegionChosenByHand } from '../../../core/plan/placement/moved-by-hand.ts';
 import { sendWriteRequest } from '../../../lambdas/aws/write-request.ts';
 import { shop } from '../fixture.ts';
 import { config } from '../messages-world.ts';

@@ -4,7 +4,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import type { AuroraApp } from '../../../core/data/aurora-global/config.ts';
 import { evaluateHomeDatabase } from '../../../core/data/aurora-global/home-state.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { byTrafficFunction, DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { config, HOME, HOME_CLUSTER, members, STANDBY, STANDBY_CLUSTER, START, service, shop } from '../fixture.ts';
 import { moved, movedAtHome, plannedHome, seenForHome } from '../way-home.ts';

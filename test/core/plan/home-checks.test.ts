@@ -5,7 +5,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { ReadError, type ReadRequest } from '../../../core/checks/check.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
 import { runHomeChecks } from '../../../core/plan/home-checks.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { buildShape, type Word } from '../../sim/stories/shape.ts';
 import { type Answers, answering, gone, inStandby, NOW } from '../features/readiness/world.ts';
 import { shop, topology } from '../fixture.ts';

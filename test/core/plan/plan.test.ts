@@ -4,7 +4,7 @@ import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { ok } from '../../../core/base/result.ts';
 import { ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
-import { planPromote } from '../../../core/plan/assess-plan.ts';
+import { planPromote } from '../../../core/plan/assessment/assess-plan.ts';
 import { hashPlan, type Plan } from '../../../core/plan/plan.ts';
 import {
   config,

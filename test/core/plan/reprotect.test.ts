@@ -12,9 +12,9 @@ import { leaveLaterSettings, toReplicaShape } from '../../../core/data/rds-repli
 import { checkDeletionQuorum } from '../../../core/engine/deletion-quorum.ts';
 import { orientAppForRebuild } from '../../../core/plan/direction.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import type { Plan, PlanResult } from '../../../core/plan/plan.ts';
 import { planReprotect } from '../../../core/plan/reprotect.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
 import { withReplaceableReplica, withReplica } from '../../../sandbox/world/databases.ts';
 import { withoutDeletion } from '../../../sandbox/world/modes.ts';
 import { database, HOME, STANDBY, service, shop, termsWith, topology } from '../fixture.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { evaluateHomeSamples } from '../../../core/plan/home.ts';
+import { evaluateHomeSamples } from '../../../core/plan/placement/home.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { planTakeOut } from '../../../core/plan/rotation.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
 import {
   findFailureAfterRotation,
   findRotationObstacle,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { formatRecordChangeByHand, listTrafficWaitWarnings } from '../../../core/plan/traffic-wait.ts';
 import { buildShape, type Word } from '../../sim/stories/shape.ts';
 import { topology } from '../fixture.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getRegionPlacement } from '../../../core/plan/placement.ts';
+import { getRegionPlacement } from '../../../core/plan/placement/placement.ts';
 import {
   checkBakeEnd,
   checkGuardedChange,

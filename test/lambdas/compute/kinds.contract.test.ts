@@ -10,7 +10,7 @@ import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { DriverService } from '../../../core/compute/driver.ts';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
 import { getPreviousCapacity } from '../../../core/engine/undo.ts';
-import { listCapacityCalls, listFenceCalls } from '../../../core/plan/capacity-calls.ts';
+import { listCapacityCalls, listFenceCalls } from '../../../core/plan/capacity/capacity-calls.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { toCallFailure } from '../../../lambdas/base/errors.ts';

@@ -3,10 +3,10 @@ import type { ApplicationConfig, DatabaseConfig } from '../../../core/base/confi
 import type { MethodChoice } from '../../../core/data/database-plan.ts';
 import { getDatabaseRules, getDatabaseRunbook, getMoveRules } from '../../../core/data/kinds.ts';
 import { findWriterMismatch } from '../../../core/engine/goal-state.ts';
-import { planPromote } from '../../../core/plan/assess-plan.ts';
+import { planPromote } from '../../../core/plan/assessment/assess-plan.ts';
 import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
-import type { HomeVerdict } from '../../../core/plan/home.ts';
+import type { HomeVerdict } from '../../../core/plan/placement/home.ts';
 import type { Plan, PlanResult } from '../../../core/plan/plan.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';

@@ -1,7 +1,7 @@
 import { listEntranceApps } from '../../../core/base/config/entrances.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { updateEntrance } from '../../../core/features/watch/entrances.ts';
-import { ENTRANCE_PLACES, type EntranceHealth } from '../../../core/plan/entrance-health.ts';
+import { ENTRANCE_PLACES, type EntranceHealth } from '../../../core/plan/health/entrance-health.ts';
 import { checkEntrance } from '../../../lambdas/features/watch/check-entrance.ts';
 import { listEntranceObjections } from '../../../lambdas/steps/gate/entrances.ts';
 import { planned, shop } from '../../core/fixture.ts';

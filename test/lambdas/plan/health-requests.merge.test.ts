@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { mayLackWriter } from '../../../core/aws/answer-meaning.ts';
-import type { HealthAnswer } from '../../../core/plan/health-answer.ts';
+import type { HealthAnswer } from '../../../core/plan/health/health-answer.ts';
 import { mergeHealthAnswers } from '../../../lambdas/plan/health-requests.ts';
 
 const BUSY: HealthAnswer = { result: 'failing', detail: 'HTTP 503' };

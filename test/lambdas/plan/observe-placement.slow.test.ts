@@ -7,8 +7,8 @@ import {
   RemoveFromGlobalClusterCommand,
 } from '@aws-sdk/client-rds';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Placement } from '../../../core/plan/placement.ts';
-import { toPlacement } from '../../../core/plan/to-placement.ts';
+import type { Placement } from '../../../core/plan/placement/placement.ts';
+import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
 import { PLAN_LIMITS } from '../../../lambdas/plan/limits.ts';
 import { observeTopology } from '../../../lambdas/plan/observe.ts';
 import { observePlacement } from '../../../lambdas/plan/observe-placement.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Adjustments } from '../../../core/aws/changes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getRegionPlacement } from '../../../core/plan/placement.ts';
+import { getRegionPlacement } from '../../../core/plan/placement/placement.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { endBake, restoreHome, restoreHomeAfter, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
 import { close } from '../../../lambdas/steps/close/step.ts';

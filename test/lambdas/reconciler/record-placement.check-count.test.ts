@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
-import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
+import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import { chooseCheckCount } from '../../../lambdas/reconciler/record-placement.ts';
 import { HOME, later, timed } from '../../core/fixture.ts';
 import { found } from './found.ts';

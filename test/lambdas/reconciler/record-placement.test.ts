@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { NO_CREDENTIALS_CODE, NO_RESOURCES_CODE, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getRegionPlacement, type Placement } from '../../../core/plan/placement.ts';
-import { listRegionProbes, summarizeUsers } from '../../../core/plan/users.ts';
-import { NO_FINDINGS } from '../../../core/plan/watch-findings.ts';
+import { NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
+import { getRegionPlacement, type Placement } from '../../../core/plan/placement/placement.ts';
+import { listRegionProbes, summarizeUsers } from '../../../core/plan/placement/users.ts';
 import { describeUsers } from '../../../core/slack/messages/users.ts';
 import { diagnoseUsers } from '../../../core/steps/diagnosis/doubts.ts';
 import { listPlacementEvents } from '../../../lambdas/reconciler/record-placement.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
-import type { Topology } from '../../../core/plan/topology.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { formatReplanRefusal, planRepeatedRound } from '../../../lambdas/steps/plan-again.ts';
 import { database, fold, later, members, opening, planned, shop, topology } from '../../core/fixture.ts';
 import { homeOf } from '../../core/homes.ts';

@@ -19,7 +19,7 @@ import {
 } from '../../../checks/check.ts';
 import { formatFindingId } from '../../../checks/finding-ids.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
-import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../../plan/idle-services.ts';
+import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../../plan/capacity/idle-services.ts';
 import { readTrafficRecords } from '../../../traffic/read-records.ts';
 import { FAILOVER_PAIR_FIX, readHealthCheck } from '../../../traffic/record-health.ts';
 

@@ -2,15 +2,15 @@ import { SERVER_FAILURE_GLOB } from '../../../aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../../base/config/schema.ts';
 import { bash, shellQuote } from '../../../base/shell.ts';
 import type { Side } from '../../../base/side.ts';
-import { isServedOnlyByWorkers } from '../../../plan/capacity-calls.ts';
-import { COUNTED_CHECKS } from '../../../plan/checks.ts';
+import { isServedOnlyByWorkers } from '../../../plan/capacity/capacity-calls.ts';
+import { COUNTED_CHECKS } from '../../../plan/health/checks.ts';
 
 function findProbeObstacle(app: ApplicationConfig, to: Side): string | undefined {
   if (isServedOnlyByWorkers(app)) return 'only workers serve it, and they start later';
   return to === 'standby' && app.listener !== undefined ? 'its listener may show a maintenance page' : undefined;
 }
 
-/** Returns bash functions that check the target before a planned move, following core/plan/count-checks.ts. */
+/** Returns bash functions that check the target before a planned move, following core/plan/health/count-checks.ts. */
 export const renderTargetHealthBash = (app: ApplicationConfig, to: Side): string =>
   [
     '# ---- Before a planned move: does the application work where users go? ----',

@@ -16,7 +16,7 @@ import {
   withLastingHoldText,
 } from '../../../../core/features/armed/decide.ts';
 import { decideVetoWindow } from '../../../../core/features/armed/veto-window.ts';
-import type { Placement } from '../../../../core/plan/placement.ts';
+import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import type { PlanFacts } from '../../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { checkRecordSetsOfArmedApp } from '../../../../core/traffic/record/checks.ts';

@@ -9,8 +9,8 @@ import { listFailbackEntries } from '../../../../core/features/groups/failback-l
 import { renderHomeView } from '../../../../core/features/home-tab/home-view.ts';
 import { type ApplicationOverview, buildOverview } from '../../../../core/features/home-tab/overview.ts';
 import { listHomeRows } from '../../../../core/features/home-tab/rows.ts';
-import type { Placement } from '../../../../core/plan/placement.ts';
-import { NO_FINDINGS } from '../../../../core/plan/watch-findings.ts';
+import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
+import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { complaintsOfView } from '../../../../simulator/slack/blocks.ts';
 import { later, shop } from '../../fixture.ts';
 import { asked, config, over, underWay } from '../../messages-world.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import type { Topology } from '../../../../core/plan/topology.ts';
+import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { changeShop } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { approvals, approvedBy, end, operationWith } from '../../../lambdas/reconciler/operations.ts';
 import { ended } from '../../../lambdas/steps/fixture.ts';

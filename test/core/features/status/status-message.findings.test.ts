@@ -8,11 +8,11 @@ import { buildUnknownSelfTestStatus } from '../../../../core/features/status/sel
 import { formatStatusList } from '../../../../core/features/status/status-list-message.ts';
 import { formatStatusDetails } from '../../../../core/features/status/status-message.ts';
 import { formatShortStatus } from '../../../../core/features/status/status-short-message.ts';
-import { doChecksPass, mergeAnswers } from '../../../../core/plan/checks.ts';
-import { evaluateHomeSamples } from '../../../../core/plan/home.ts';
-import type { HealthAnswer } from '../../../../core/plan/placement.ts';
-import type { Topology } from '../../../../core/plan/topology.ts';
-import { NO_FINDINGS, type WatchFindings } from '../../../../core/plan/watch-findings.ts';
+import { NO_FINDINGS, type WatchFindings } from '../../../../core/plan/assessment/watch-findings.ts';
+import { doChecksPass, mergeAnswers } from '../../../../core/plan/health/checks.ts';
+import { evaluateHomeSamples } from '../../../../core/plan/placement/home.ts';
+import type { HealthAnswer } from '../../../../core/plan/placement/placement.ts';
+import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { database, START, shop, topology } from '../../fixture.ts';
 import { config } from '../../messages-world.ts';
 import { countedPlacement, HOME, STANDBY } from '../../placements.ts';

@@ -7,7 +7,7 @@ import type { StatusLedgerRecords } from '../../../../core/features/status/ledge
 import { formatStatusList } from '../../../../core/features/status/status-list-message.ts';
 import { formatStatusDetails } from '../../../../core/features/status/status-message.ts';
 import { formatShortStatus } from '../../../../core/features/status/status-short-message.ts';
-import { NO_FINDINGS } from '../../../../core/plan/watch-findings.ts';
+import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { armApplication } from '../../../../sandbox/rehearsal/scenarios/armed.ts';
 import { config } from '../../messages-world.ts';
 import { loseHomeOnly, type StatusScene, statusOf } from '../../status-world.ts';

@@ -6,8 +6,8 @@ import {
   listEntranceChanges,
 } from '../../../../core/features/watch/entrance-news.ts';
 import { type EntranceAnswer, updateEntrance } from '../../../../core/features/watch/entrances.ts';
-import type { EntranceHealth } from '../../../../core/plan/entrance-health.ts';
-import { judgeUsers, NO_FINDINGS } from '../../../../core/plan/watch-findings.ts';
+import { judgeUsers, NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
+import type { EntranceHealth } from '../../../../core/plan/health/entrance-health.ts';
 import { later, shop } from '../../fixture.ts';
 
 const app: ApplicationConfig = { ...shop(), services: [] };

@@ -5,7 +5,7 @@ import { collectWatchEvidence } from '../../../../core/features/watch/availabili
 import { describeProgress } from '../../../../core/features/watch/move-progress.ts';
 import type { AvailabilityChange } from '../../../../core/features/watch/notifications.ts';
 import { formatListReply, hasNewApprovers, renderAlert } from '../../../../core/features/watch/region-alert.ts';
-import { summarizeUsers } from '../../../../core/plan/users.ts';
+import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { readRowClaims } from '../../../../sandbox/explorer/rules/claims.ts';
 import {
   approvals,

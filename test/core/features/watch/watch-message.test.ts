@@ -7,7 +7,7 @@ import {
   formatOutagePagerText,
   renderWatchMessage,
 } from '../../../../core/features/watch/watch-message.ts';
-import { summarizeUsers } from '../../../../core/plan/users.ts';
+import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { config, later, shop } from '../../fixture.ts';
 import { readable } from '../../messages-text.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';

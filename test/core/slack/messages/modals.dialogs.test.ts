@@ -4,7 +4,7 @@ import { refuse } from '../../../../core/base/refusals.ts';
 import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../../core/engine/format/text.ts';
 import { createTerms } from '../../../../core/engine/terms.ts';
 import { describeSteps } from '../../../../core/operations/describe.ts';
-import { formatSourceRegionDependencies } from '../../../../core/plan/needs.ts';
+import { formatSourceRegionDependencies } from '../../../../core/plan/assessment/needs.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { UsersObserved } from '../../../../core/plan/users.ts';
+import type { UsersObserved } from '../../../../core/plan/placement/users.ts';
 import { formatWayBackLines } from '../../../../core/slack/messages/choices.ts';
 import { formatActionLines } from '../../../../core/slack/messages/next-action.ts';
 import { listChannelNotices } from '../../../../core/slack/messages/notices.ts';

@@ -4,7 +4,7 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import { createNextPlacementRecord } from '../../../../core/engine/placement-history.ts';
 import type { Outage, Report } from '../../../../core/engine/report.ts';
 import { getTotalOutage_s } from '../../../../core/engine/report.ts';
-import { summarizeUsers } from '../../../../core/plan/users.ts';
+import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { formatLossSentence, formatOutageSentence } from '../../../../core/slack/messages/measured.ts';
 import { findOutageStart, measureOutage } from '../../../../core/steps/report/outage.ts';
 import { asked, Streams } from '../../messages-world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { UsersObserved } from '../../../../core/plan/users.ts';
+import type { UsersObserved } from '../../../../core/plan/placement/users.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';

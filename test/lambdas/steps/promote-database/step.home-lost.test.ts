@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import { getMoveRules } from '../../../../core/data/kinds.ts';
 import { APPROVAL_ALLOWANCE_S } from '../../../../core/plan/loss.ts';
-import type { Topology } from '../../../../core/plan/topology.ts';
+import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { preflight } from '../../../../lambdas/steps/preflight/step.ts';
 import { replanPromotion } from '../../../../lambdas/steps/promote-database/replan.ts';
 import { decidePromotion, promoteDatabase } from '../../../../lambdas/steps/promote-database/step.ts';

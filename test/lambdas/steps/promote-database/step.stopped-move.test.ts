@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { CallObstacle } from '../../../../core/data/database-rules.ts';
-import { listServicesToFence } from '../../../../core/plan/capacity-calls.ts';
+import { listServicesToFence } from '../../../../core/plan/capacity/capacity-calls.ts';
 import { decidePromotion } from '../../../../lambdas/steps/promote-database/step.ts';
 import { later, shop, timed } from '../../../core/fixture.ts';
 import { ended } from '../fixture.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
+import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
-import type { Topology } from '../../../../core/plan/topology.ts';
 import { PAGE_FORMATTERS } from '../../../../core/slack/messages/page.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { getPlanner } from '../../../../lambdas/plan/planners.ts';

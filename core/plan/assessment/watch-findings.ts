@@ -1,0 +1,169 @@
+import { ok } from '../../base/result.ts';
+import { doChecksPass, getChecks } from '../health/checks.ts';
+import { type EntranceHealth, formatFailingEntrances, listFailingEntrances } from '../health/entrance-health.ts';
+import {
+  canReachWriter,
+  getRegionPlacement,
+  isRegionLost,
+  listPossibleUserRegions,
+  type Placement,
+} from '../placement/placement.ts';
+import type { Topology } from '../placement/topology.ts';
+import {
+  isNewWriterUntried,
+  isOutage,
+  type UnverifiedMove,
+  type UsersObserved,
+  withWriteWarning,
+} from '../placement/users.ts';
+import { isMove, isMoveFromHome, type PlanResult, type PlanWithFacts } from '../plan.ts';
+import type { OpenAlert } from './open-alert.ts';
+
+/**
+ * The problems that the watch has reported and not taken back. A view's own check may add bad news, but never clears
+ * one of them, because a few requests can pass by chance.
+ */
+export interface WatchFindings {
+  readonly alert?: OpenAlert | undefined;
+  readonly isStandbyFailing: boolean;
+  /** See `Placement.writeWarning`. */
+  readonly writeWarning?: string | undefined;
+  readonly unverifiedMove?: UnverifiedMove;
+  readonly entrances?: readonly EntranceHealth[] | undefined;
+  /** The unwatched entrances that had not passed at the newest move's last check, and when that move ended. */
+  readonly unverifiedEntrances?: { readonly names: readonly string[]; readonly endedAt: string | undefined };
+  /** The id of the move whose old database still has clients. */
+  readonly moveWithOldClients?: string;
+  readonly laggingReplicas: readonly { readonly what: string; readonly says: string; readonly fix: string }[];
+}
+
+export const NO_FINDINGS: WatchFindings = { isStandbyFailing: false, laggingReplicas: [] };
+
+/** The input of a plan that people read. */
+export type WatchedTopology = Topology & { readonly findings: WatchFindings };
+
+/** If `alertSince` or `entranceFailure` is set, `canWrite` is never `all`. */
+export type JudgedUsers = UsersObserved & { readonly alertSince?: string; readonly entranceFailure?: string };
+
+/** Returns what a view may say about users. `placement` is the observation behind `users`, if the view has it. Pure. */
+export function judgeUsers(
+  observed: UsersObserved,
+  { alert, entrances, unverifiedEntrances, unverifiedMove, writeWarning }: WatchFindings,
+  placement?: Placement,
+): JudgedUsers {
+  const warned = writeWarning === undefined ? observed : withWriteWarning(observed, writeWarning);
+  const users: UsersObserved = isNewWriterUntried(warned, unverifiedMove)
+    ? { ...warned, canWrite: 'unknown', regions: [], writeDoubt: 'the move is not verified' }
+    : withEntranceFailure(withEntranceDoubt(warned, unverifiedEntrances), entrances);
+  if (alert === undefined) return users;
+  const mayBeChance =
+    users.canWrite === 'all' ||
+    (users.canWrite === 'none' && alert.isPartial && placement !== undefined && restsOnOneRequest(placement));
+  return { ...users, alertSince: alert.since, ...(mayBeChance && { canWrite: 'unknown' }) };
+}
+
+/** Nothing checks an unwatched entrance after its move, so a doubt about it lapses after this time. */
+const ENTRANCE_DOUBT_MS = 12 * 3_600_000;
+
+function withEntranceDoubt(users: UsersObserved, entrances: WatchFindings['unverifiedEntrances']): UsersObserved {
+  if (entrances === undefined || users.canWrite !== 'all') return users;
+  if (Date.parse(users.at) - Date.parse(entrances.endedAt ?? users.at) > ENTRANCE_DOUBT_MS) return users;
+  const writeDoubt = `${entrances.names.join(', ')} did not pass the move’s last check`;
+  return { ...users, canWrite: 'unknown', regions: [], writeDoubt };
+}
+
+/** The result is not `some`, because that would advise a move of the whole application. */
+function withEntranceFailure(users: UsersObserved, entrances: WatchFindings['entrances']): JudgedUsers {
+  const entranceFailure = formatFailingEntrances(entrances, 'users');
+  if (entranceFailure === undefined || isOutage(users)) return users;
+  const doesMainPass = users.canWrite === 'all' && !users.isNameClosed;
+  const writeDoubt = users.writeDoubt ?? (doesMainPass ? entranceFailure : 'the main entrance is not confirmed');
+  // An unchanged placement is seldom recorded, so it may be older than the failure.
+  const at = listFailingEntrances(entrances, 'users').reduce(
+    (last, { since }) => (since > last ? since : last),
+    users.at,
+  );
+  return { ...users, at, canWrite: 'unknown', regions: [], entranceFailure, writeDoubt };
+}
+
+/** Returns whether a single request is the only evidence against one of the users' regions. */
+const restsOnOneRequest = (placement: Placement): boolean =>
+  listPossibleUserRegions(placement).some((region) => {
+    const { frontDoor } = getRegionPlacement(placement, region);
+    const reachesWriter = canReachWriter(placement, region);
+    return (
+      frontDoor.known &&
+      getChecks(frontDoor.value).of === 1 &&
+      !isRegionLost(placement, region) &&
+      (!reachesWriter.known || reachesWriter.value)
+    );
+  });
+
+/** Returns whether users fail now, or the watch has not yet seen them recover. */
+export const mayUsersFail = (users: Pick<JudgedUsers, 'alertSince' | 'canWrite'>): boolean =>
+  isOutage(users) || users.alertSince !== undefined;
+
+export const formatAlertDespiteCheck = (application: string): string =>
+  `${application} has an open alert, although this check passed`;
+
+function listEntranceWarnings(plan: PlanWithFacts['plan'], { entrances }: WatchFindings): readonly string[] {
+  const failingNow = isMove(plan) && !plan.forced && formatFailingEntrances(entrances, 'users');
+  const failingThere = isMoveFromHome(plan) && formatFailingEntrances(entrances, 'standby');
+  const whose = listFailingEntrances(entrances, 'standby').length === 1 ? 'its' : 'their';
+  return [
+    ...(failingThere ? [`In ${plan.to}, ${failingThere}, and ${whose} users move too.`] : []),
+    ...(failingNow ? [`${failingNow}, and the move may not cure that.`] : []),
+  ];
+}
+
+/** Warns of each finding that the plan's own check does not show. The plan and its hash stay the same. Pure. */
+export function withWatchFindings(result: PlanResult, findings: WatchFindings): PlanResult {
+  if (!result.ok) return result;
+  const { plan, facts } = result.value;
+  const { alert } = findings;
+  const writeWarning = isMove(plan) && facts.users?.canWrite === 'all' ? findings.writeWarning : undefined;
+  // These come last, because a short message drops warnings from the end, and others are about lost data.
+  const entranceWarnings = listEntranceWarnings(plan, findings);
+  const warnings = [
+    ...(writeWarning
+      ? [`A test write gets ${writeWarning}, and the move may not cure that. It would then pause at its last check`]
+      : []),
+    ...listUnseenFindings(result.value, findings),
+  ].map((says) => `${says}.`);
+  return ok({
+    plan,
+    facts: {
+      ...facts,
+      ...(alert && { alert }),
+      // Steps decide by `canWrite`, so the warning only stands beside it.
+      ...(listFailingEntrances(findings.entrances, 'users').length > 0 && { hasFailingEntrance: true }),
+      ...(facts.users && {
+        users: { ...judgeUsers(facts.users, { ...NO_FINDINGS, alert }), ...(writeWarning && { writeWarning }) },
+      }),
+      ...(warnings.length + entranceWarnings.length > 0 && {
+        warnings: [...warnings, ...(facts.warnings ?? []), ...entranceWarnings],
+        notices: [...warnings, ...facts.notices, ...entranceWarnings],
+        sampledWarningCount: (facts.sampledWarningCount ?? 0) + warnings.length + entranceWarnings.length,
+      }),
+    },
+  });
+}
+
+function listUnseenFindings({ plan, facts }: PlanWithFacts, findings: WatchFindings): readonly string[] {
+  const { assessment, stay, users, verdict } = facts;
+  // Only a promote's dialog shows the checks of the users' region.
+  if (assessment === undefined) return findings.alert ? [`${plan.application} has an open alert`] : [];
+  const doUsersPass = assessment.users.known ? doChecksPass(assessment.users.value) : verdict === 'healthy';
+  const objectionCodes = assessment.objections.map(({ code }) => code);
+  const isAlertInObjection = stay !== undefined && objectionCodes.includes('users-served');
+  const isAlertUnseen = findings.alert && doUsersPass && !(users && isOutage(users)) && !isAlertInObjection;
+  const doesTargetPass = assessment.target.known && doChecksPass(assessment.target.value);
+  const replicaNames = verdict === 'lost' ? [] : findings.laggingReplicas.map(({ what }) => what);
+  return [
+    ...(isAlertUnseen ? [formatAlertDespiteCheck(plan.application)] : []),
+    ...(findings.isStandbyFailing && doesTargetPass
+      ? [`The watch saw the application fail in ${plan.to}, although this check passed`]
+      : []),
+    ...(replicaNames.length > 0 ? [`The watch reports slow or broken replication (${replicaNames.join(', ')})`] : []),
+  ];
+}

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
+import { judgeUsers, NO_FINDINGS, type WatchFindings } from '../../../../core/plan/assessment/watch-findings.ts';
+import { markAsLiveDrill } from '../../../../core/plan/live-drill.ts';
+import { getRegionPlacement } from '../../../../core/plan/placement/placement.ts';
+import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
+import { later, shop, topology } from '../../fixture.ts';
+import { countedPlacement, placementOf, STANDBY } from '../../placements.ts';
+
+const ALERT = { ...NO_FINDINGS, alert: { since: later(0), isPartial: true } };
+const frontDoors = { users: placementOf().users, standby: getRegionPlacement(placementOf(), STANDBY) };
+const planWith = (findings: WatchFindings) =>
+  planPromote('shop', shop(), topology('healthy', { findings, frontDoors }));
+
+test.each([
+  ['ten passing requests', 'unknown', countedPlacement(10, 10)],
+  ['one failed request', 'unknown', placementOf({ home: 'failing' })],
+  ['a failing share', 'some', countedPlacement(6, 10)],
+  ['ten failed requests', 'none', countedPlacement(0, 10, { home: 'failing' })],
+  ['a stopped database', 'none', placementOf({ home: 'database-down' })],
+  ['a lost home', 'none', placementOf({ home: 'lost' })],
+])('during an alert about some users, a view with %s says %s', (_, canWrite, placement) => {
+  expect(judgeUsers(summarizeUsers(placement), ALERT, placement)).toMatchObject({ canWrite, alertSince: later(0) });
+});
+
+test('a plan warns of each finding that its own check missed, and stays the same plan', () => {
+  const laggingReplicas = [{ what: 'table carts', says: 'behind', fix: 'wait' }];
+  const [quiet, warned] = [planWith(NO_FINDINGS), planWith({ ...ALERT, isStandbyFailing: true, laggingReplicas })];
+  if (!quiet.ok || !warned.ok) throw new Error('the promote was refused');
+  expect(warned.value.plan).toEqual(quiet.value.plan);
+  expect(warned.value.facts.users?.canWrite).toBe('unknown');
+  expect(warned.value.facts.warnings?.slice(0, 3)).toEqual([
+    'shop has an open alert, although this check passed.',
+    'The watch saw the application fail in us-west-2, although this check passed.',
+    'The watch reports slow or broken replication (table carts).',
+  ]);
+});
+
+test('a live drill is refused during an alert', () => {
+  expect([NO_FINDINGS, ALERT].map((findings) => markAsLiveDrill(planWith(findings)).ok)).toEqual([true, false]);
+});
