@@ -1,8 +1,8 @@
 import { loadArtifacts } from '../cli/artifacts.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
-import type { LedgerEvent } from '../core/engine/ledger.ts';
-import type { RecordedPlacement } from '../core/engine/placement-history.ts';
+import type { LedgerEvent } from '../core/engine/ledger/ledger.ts';
+import type { RecordedPlacement } from '../core/engine/watch/placement-history.ts';
 import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { createWorld, type World } from '../sandbox/world/world.ts';
 import { VirtualClock } from '../simulator/clock.ts';

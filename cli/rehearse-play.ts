@@ -1,6 +1,6 @@
 import type { Config } from '../core/base/config/schema.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
-import { getStepRules } from '../core/engine/steps.ts';
+import { getStepRules } from '../core/engine/runner/steps.ts';
 import { renderReportHtml } from '../core/features/report/html.ts';
 import { runningOperation } from '../sandbox/rehearsal/actions.ts';
 import { readOperationReport } from '../sandbox/rehearsal/operation-report.ts';

@@ -1,6 +1,6 @@
 import { splitIntoChunks } from '../core/base/chunks.ts';
 import { KIND_TRAITS } from '../core/base/kinds.ts';
-import type { StepDefinition } from '../core/engine/step-definition.ts';
+import type { StepDefinition } from '../core/engine/runner/step-definition.ts';
 import type { OperationDefinition } from '../core/operations/definition.ts';
 import { type FlowNode, flattenSteps } from '../core/operations/flow.ts';
 import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';

@@ -1,5 +1,5 @@
 import { parseStream } from '../../core/base/streams.ts';
-import { parseLedgerItem } from '../../core/engine/audit.ts';
+import { parseLedgerItem } from '../../core/engine/ledger/audit.ts';
 import { toLedgerExportLine } from '../../core/features/report/export.ts';
 import type { LedgerReader } from './read.ts';
 

@@ -1,7 +1,7 @@
 import { type AttributeValue, DynamoDBClient, QueryCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { KMSClient } from '@aws-sdk/client-kms';
-import type { LedgerItem } from '../../core/engine/audit.ts';
-import type { LedgerRecord } from '../../core/engine/ledger.ts';
+import type { LedgerItem } from '../../core/engine/ledger/audit.ts';
+import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 import { verifyMac } from '../../lambdas/engine/macs.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';

@@ -1,7 +1,7 @@
 import { isHomeLost } from './folds/lost-region.ts';
 import type { Operation } from './operation.ts';
-import { hasOnlyFailedCalls } from './stall.ts';
-import { secondsSince } from './waiting.ts';
+import { hasOnlyFailedCalls } from './runner/stall.ts';
+import { secondsSince } from './runner/waiting.ts';
 
 /** About a minute each for the return, for noticing its end, for a second check, and for DNS and CloudWatch to follow. */
 const BRIEF_RETURN_S = 240;

@@ -1,7 +1,7 @@
 import { isOutage } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
-import type { Note } from './notes.ts';
 import type { Operation } from './operation.ts';
+import type { Note } from './runner/notes.ts';
 
 export type EntranceCheck = Extract<Note, { kind: 'entrances-checked' }>;
 

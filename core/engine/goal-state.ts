@@ -3,7 +3,7 @@ import type { Observed } from '../base/observed.ts';
 import { getWriterKind } from '../data/database-state.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Operation } from './operation.ts';
-import type { StepId } from './steps.ts';
+import type { StepId } from './runner/steps.ts';
 
 /**
  * Returns whether the step ended as `done` or `adopted`. Muster does not recheck the goal of a skipped or best-effort

@@ -4,9 +4,9 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { isAdjustmentDue } from './adjustment-due.ts';
+import { getApprovedApp } from './approvals/terms.ts';
 import { findIntentHolder, getIntent, isSuccessfulMove } from './intent.ts';
 import type { Operation } from './operation.ts';
-import { getApprovedApp } from './terms.ts';
 import { getPreviousCapacity } from './undo.ts';
 
 /** A service whose minimum Muster has temporarily raised to `heldMin`, and will lower to `minToRestore`. */

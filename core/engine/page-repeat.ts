@@ -1,4 +1,4 @@
-import { secondsSince } from './waiting.ts';
+import { secondsSince } from './runner/waiting.ts';
 
 /** How often Muster repeats a page while users are down. */
 export const PAGE_REPEAT_MINUTES = 15;

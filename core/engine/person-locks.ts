@@ -1,9 +1,9 @@
 import { matchTypedName } from '../base/name-matching.ts';
 import { MAX_REASON_LENGTH } from '../base/reason-length.ts';
 import { truncateText } from '../base/shorten.ts';
-import type { LedgerEvent, PersonLock } from './ledger.ts';
+import type { LedgerEvent, PersonLock } from './ledger/ledger.ts';
 
-declare module './ledger.ts' {
+declare module './ledger/ledger.ts' {
   interface EventData {
     /** lock#: a person locked the application. `command` is Slack's id of the command, used to ignore duplicate deliveries. */
     'lock-set': { readonly reason: string; readonly command: string };

@@ -6,7 +6,7 @@ import { isMoveFromHome } from '../plan/plan.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import { findIntentHolder, isSuccessfulMove } from './intent.ts';
 import type { Operation } from './operation.ts';
-import type { StepId } from './steps.ts';
+import type { StepId } from './runner/steps.ts';
 
 const hasActed = ({ steps }: Operation, step: StepId): boolean => (steps.get(step)?.acts.length ?? 0) > 0;
 

@@ -13,7 +13,7 @@ import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { getIntent, isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { hasSetRotation } from './rotation.ts';
-import { getStepRules, type StepId } from './steps.ts';
+import { getStepRules, type StepId } from './runner/steps.ts';
 
 /** A resource to restore to the previous state that the ledger recorded. */
 export type RestoreTarget = { readonly change: Change; readonly side: Side } & (

@@ -1,4 +1,4 @@
-import type { StepDefinition } from '../engine/step-definition.ts';
+import type { StepDefinition } from '../engine/runner/step-definition.ts';
 
 /**
  * The parts of an operation's flow, as plain data. The state machine is compiled from it (statemachines/compile.ts).

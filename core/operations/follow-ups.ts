@@ -6,14 +6,14 @@ import { isFormerHome } from '../base/side.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { isDatabaseStopped } from '../data/stopped-database.ts';
+import { getApprovedApp } from '../engine/approvals/terms.ts';
 import { formatList } from '../engine/format/block-kit.ts';
 import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
-import type { LedgerEvent } from '../engine/ledger.ts';
+import type { LedgerEvent } from '../engine/ledger/ledger.ts';
 import { listLeftBehind } from '../engine/left-behind.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { Readiness } from '../engine/readiness.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
-import { getApprovedApp } from '../engine/terms.ts';
 import type { WatchFindings } from '../plan/assessment/watch-findings.ts';
 import { hasNothingToFence, staysRunningWhenLeft } from '../plan/capacity/without-services.ts';
 import { findPartedRegion } from '../plan/placement/old-writer.ts';
@@ -112,7 +112,7 @@ interface StandbyFollowUp extends MoveFollowUp<'standby'> {
   readonly isDeletedByPeople?: true;
 }
 
-declare module '../engine/ledger.ts' {
+declare module '../engine/ledger/ledger.ts' {
   interface EventData {
     /**
      * lock#: a person dismissed a follow-up. `command` is Slack's id of the command, used to ignore duplicate

@@ -1,10 +1,10 @@
 import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
+import { getApprovedApp } from '../engine/approvals/terms.ts';
 import { escapeInline, formatList, quoteText } from '../engine/format/block-kit.ts';
 import { quoteStepTitle, withFullStop } from '../engine/format/text.ts';
 import { isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
-import type { StepId } from '../engine/steps.ts';
-import { getApprovedApp } from '../engine/terms.ts';
+import type { StepId } from '../engine/runner/steps.ts';
 import { SHARED_CACHE_TEXT } from '../steps/promote-caches/definition.ts';
 import { hasCapacityNote, isLeftBehind, listSkippedServices } from '../steps/scale-out/skipped.ts';
 import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';

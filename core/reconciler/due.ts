@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { isAdjustmentDue } from '../engine/adjustment-due.ts';
+import { getApprovedAppOr } from '../engine/approvals/terms.ts';
 import {
   findIntentHolder,
   isBackHomeWithoutFailback,
@@ -10,8 +11,7 @@ import {
 } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { hasSetRotation } from '../engine/rotation.ts';
-import { getStepData } from '../engine/step-data.ts';
-import { getApprovedAppOr } from '../engine/terms.ts';
+import { getStepData } from '../engine/runner/step-data.ts';
 import { planRollback } from '../engine/undo.ts';
 import { hasBegunUserMove } from '../engine/writer-back.ts';
 import { findBake } from '../slack/bake.ts';

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { StoreCopyFaults } from '../../core/data/store.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
-import { getCopyFaultsStreamName } from '../../core/engine/known-faults.ts';
+import { getCopyFaultsStreamName } from '../../core/engine/watch/known-faults.ts';
 import type { Ledger } from './ledger.ts';
 
 /** Returns the replication faults of home's buckets that the watch last recorded. Empty if the watch is off. */

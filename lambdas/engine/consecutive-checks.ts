@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { NewEvent } from '../../core/engine/ledger.ts';
-import { getLastDecisionTime } from '../../core/engine/waiting.ts';
+import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
+import { getLastDecisionTime } from '../../core/engine/runner/waiting.ts';
 import type { StepContext } from './runner/step.ts';
 
 /** The longest series of health checks that fits into one Lambda invocation. */

@@ -1,5 +1,5 @@
-import type { LedgerEvent } from '../../core/engine/ledger.ts';
-import { foldOperationIfSupported } from '../../core/engine/newer-version.ts';
+import type { LedgerEvent } from '../../core/engine/ledger/ledger.ts';
+import { foldOperationIfSupported } from '../../core/engine/ledger/newer-version.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 
 type Events = readonly LedgerEvent[];

@@ -1,4 +1,4 @@
-import type { GroupRequest } from '../../core/engine/group-request.ts';
+import type { GroupRequest } from '../../core/engine/groups/group-request.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { type Ledger, loadOperations } from './ledger.ts';
 import { readNewestOperationId } from './recent-operations.ts';

@@ -6,8 +6,8 @@ import {
   QueryCommand,
 } from '@aws-sdk/client-dynamodb';
 import type { Stream } from '../../core/base/streams.ts';
-import type { LedgerRecord } from '../../core/engine/ledger.ts';
-import { parseStoredEvent } from '../../core/engine/stored.ts';
+import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
+import { parseStoredEvent } from '../../core/engine/ledger/stored.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 

@@ -1,11 +1,11 @@
 import type { Stream } from '../../core/base/streams.ts';
-import { EVENT_VERSION, type LedgerRecord } from '../../core/engine/ledger.ts';
+import { EVENT_VERSION, type LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 import type { Ledger } from './ledger.ts';
 
 const NEWEST_COUNT = 25;
 
 /**
- * Reads the end of lock# or drill#, and the earlier records that still have an effect (core/engine/live-events.ts).
+ * Reads the end of lock# or drill#, and the earlier records that still have an effect (core/engine/ledger/live-events.ts).
  * Reads the whole stream if an older Muster wrote its newest event.
  */
 export async function readLiveRecords(ledger: Ledger, stream: Stream): Promise<readonly LedgerRecord[]> {

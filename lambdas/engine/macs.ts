@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { GenerateMacCommand, type KMSClient, VerifyMacCommand } from '@aws-sdk/client-kms';
-import type { LedgerRecord } from '../../core/engine/ledger.ts';
+import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 
 const ALGORITHM = 'HMAC_SHA_256';
 

@@ -1,6 +1,6 @@
-import type { NewEvent } from '../../core/engine/ledger.ts';
+import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import type { StepId } from '../../core/engine/steps.ts';
+import type { StepId } from '../../core/engine/runner/steps.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
 import type { Ledger } from './ledger.ts';

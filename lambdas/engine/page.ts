@@ -1,13 +1,18 @@
 import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { getApprovalRule } from '../../core/engine/approvals.ts';
-import { findOpenVetoWindow, formatArmedHold, getVetoWindowEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
+import { getApprovalRule } from '../../core/engine/approvals/approvals.ts';
+import {
+  findOpenVetoWindow,
+  formatArmedHold,
+  getVetoWindowEnd,
+  isApprovedByMuster,
+} from '../../core/engine/approvals/armed.ts';
+import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/approvals/solo-approval.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
-import { isGroupRound, needsGroupApproval } from '../../core/engine/groups.ts';
-import type { EventData } from '../../core/engine/ledger.ts';
+import { isGroupRound, needsGroupApproval } from '../../core/engine/groups/groups.ts';
+import type { EventData } from '../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
-import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';

@@ -1,6 +1,6 @@
+import { listDirectPartners, type Partner } from '../../core/engine/groups/partners.ts';
 import { findIntentHolder, isBackHomeWithoutFailback } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { listDirectPartners, type Partner } from '../../core/engine/partners.ts';
 import { loadOperationsBackTo } from './recent-operations.ts';
 import type { StepContext } from './runner/step.ts';
 

@@ -1,14 +1,14 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { findKindTraits } from '../../core/base/kinds.ts';
 import { hasDecidedPlacement } from '../../core/engine/intent.ts';
-import { toEvents } from '../../core/engine/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { toEvents } from '../../core/engine/ledger/ledger.ts';
 import {
   EMPTY_INDEX,
   getIndexStreamName,
   type OperationIndex,
   RECENT_OPERATION_COUNT,
-} from '../../core/engine/operation-index.ts';
+} from '../../core/engine/ledger/operation-index.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import type { Dependencies } from './dependencies.ts';
 import { type Ledger, tryLoadOperations } from './ledger.ts';
 

@@ -1,7 +1,11 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { decideRoutineWrite, isRoutineWriteDue, listRoutineWriteTargets } from '../../core/engine/routine-write.ts';
+import {
+  decideRoutineWrite,
+  isRoutineWriteDue,
+  listRoutineWriteTargets,
+} from '../../core/engine/watch/routine-write.ts';
 import { CONCLUSIVE_WAIT_MS } from '../../core/plan/health/checks.ts';
 import type { Placement, TestWrite } from '../../core/plan/placement/placement.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';

@@ -1,5 +1,5 @@
 import type { Stream } from '../../core/base/streams.ts';
-import type { LedgerRecord } from '../../core/engine/ledger.ts';
+import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 import { type LedgerTable, parseLedgerRecord } from './ledger-table.ts';
 
 /**

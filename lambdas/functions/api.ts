@@ -1,5 +1,5 @@
 import { findIdentity } from '../../core/base/people.ts';
-import { refuseUnknownPrincipal } from '../../core/engine/principals.ts';
+import { refuseUnknownPrincipal } from '../../core/engine/approvals/principals.ts';
 import { TEST_PAGE_FORM } from '../../core/features/test-page/test-page.ts';
 import { parseCommand } from '../../core/slack/commands.ts';
 import { type CliResponse, type InboundRequest, isVoteModal, type SignedRequest } from '../../core/slack/inbound.ts';

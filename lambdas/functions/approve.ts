@@ -5,7 +5,7 @@ import { formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts
 import { ok } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
-import type { VetoPoll } from '../../core/engine/armed.ts';
+import type { VetoPoll } from '../../core/engine/approvals/armed.ts';
 import { escapeProse, packSections } from '../../core/engine/format/block-kit.ts';
 import { prefixIfDrill } from '../../core/engine/format/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { StepInput, StepResult } from '../../core/engine/protocol.ts';
+import type { StepInput, StepResult } from '../../core/engine/runner/protocol.ts';
 import { getOperationConfig } from '../../core/engine/self-test.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';

@@ -5,7 +5,7 @@ import {
   type NewEvent,
   type PersonLock,
   toEvents,
-} from '../../core/engine/ledger.ts';
+} from '../../core/engine/ledger/ledger.ts';
 import { listActiveLocks } from '../../core/engine/person-locks.ts';
 import type { Ledger } from '../engine/ledger.ts';
 import { readLiveRecords } from '../engine/live-records.ts';

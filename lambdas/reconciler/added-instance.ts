@@ -9,10 +9,10 @@ import {
 } from '../../core/data/added-instance.ts';
 import { isInstanceServing } from '../../core/data/database-state.ts';
 import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
+import { getApprovedAppOr } from '../../core/engine/approvals/terms.ts';
 import { findIntentHolder } from '../../core/engine/intent.ts';
-import type { Note } from '../../core/engine/notes.ts';
-import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { secondsSince } from '../../core/engine/waiting.ts';
+import type { Note } from '../../core/engine/runner/notes.ts';
+import { secondsSince } from '../../core/engine/runner/waiting.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';

@@ -1,8 +1,8 @@
 import { getHeartbeatInterval_s } from '../../core/engine/folds/interruption.ts';
 import { findIntentHolder } from '../../core/engine/intent.ts';
-import type { NewEvent } from '../../core/engine/ledger.ts';
+import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { secondsSince } from '../../core/engine/waiting.ts';
+import { secondsSince } from '../../core/engine/runner/waiting.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
 import { findSignOfAppAtHome } from '../../core/reconciler/sign-of-home.ts';
 import { findInterruption, wouldUndoMissedMoveHome } from '../../core/steps/interruption.ts';
@@ -14,7 +14,7 @@ const ACTOR = 'muster:reconciler';
 
 /**
  * Writes heartbeats to a promote's stream, so that a gap shows that Muster was interrupted. After a gap, records
- * whether people may have moved the application home. The steps wait for that record (core/engine/holds.ts).
+ * whether people may have moved the application home. The steps wait for that record (core/engine/runner/holds.ts).
  */
 export async function recordInterruptionCheck(
   history: ApplicationHistory,

@@ -1,7 +1,7 @@
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
+import { getApprovedAppOr } from '../../core/engine/approvals/terms.ts';
 import { isSuccessfulMove, mayHaveMovedApplication } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { rollBackDrill } from '../steps/clean-drill.ts';
 import type { Guard } from '../steps/guard.ts';

@@ -1,5 +1,5 @@
 import type { Operation } from '../../core/engine/operation.ts';
-import { findInFlightCountToRecord } from '../../core/engine/pace.ts';
+import { findInFlightCountToRecord } from '../../core/engine/runner/pace.ts';
 import type { MinutelyRunDependencies, RecentOperations } from '../engine/recent-operations.ts';
 
 /** Returns whether an operation was requested and has not ended, which means that it polls AWS. Pure. */

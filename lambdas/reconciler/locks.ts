@@ -2,7 +2,7 @@ import { assertNever } from '../../core/base/refusals.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import { formatNoReturnCause } from '../../core/engine/format/acts.ts';
 import { formatRollbackPromise } from '../../core/engine/format/rollback.ts';
-import type { NewEvent } from '../../core/engine/ledger.ts';
+import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { formatRepeatCommand } from '../../core/plan/requests.ts';
 import { type ExecutionObservation, observeExecution, startExecution } from '../aws/executions.ts';

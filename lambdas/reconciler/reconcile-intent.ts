@@ -2,7 +2,7 @@ import { isSameAct } from '../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts';
 import { findFenceHolder, findIntentHolder, getIntentFor, isMoveUnderWay } from '../../core/engine/intent.ts';
-import type { NewEvent } from '../../core/engine/ledger.ts';
+import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listFenceActsInForce, planWorkerRestart } from '../../core/engine/undo.ts';
 import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';

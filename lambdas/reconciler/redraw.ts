@@ -1,5 +1,5 @@
 import { hasReport } from '../../core/engine/has-report.ts';
-import type { LedgerRecord } from '../../core/engine/ledger.ts';
+import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { hasBaseExpiredBetween } from '../../core/steps/report/base-backup.ts';
 import { invokeRedraw } from '../aws/functions.ts';

@@ -1,8 +1,8 @@
 import type { FailedAdjustment } from '../../core/aws/changes.ts';
 import { isSameIgnoringWording } from '../../core/base/same.ts';
-import type { EventData } from '../../core/engine/ledger.ts';
-import type { Note } from '../../core/engine/notes.ts';
-import type { StepId } from '../../core/engine/steps.ts';
+import type { EventData } from '../../core/engine/ledger/ledger.ts';
+import type { Note } from '../../core/engine/runner/notes.ts';
+import type { StepId } from '../../core/engine/runner/steps.ts';
 import type { Ledger } from '../engine/ledger.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getStepData } from '../../core/engine/step-data.ts';
+import { getStepData } from '../../core/engine/runner/step-data.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement/placement.ts';
 import { isLateWorkerStartDue } from '../../core/reconciler/due.ts';

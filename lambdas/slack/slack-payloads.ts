@@ -1,5 +1,5 @@
 import { asObject, asString, type JsonObject } from '../../core/base/json.ts';
-import { isStepId, type StepId } from '../../core/engine/steps.ts';
+import { isStepId, type StepId } from '../../core/engine/runner/steps.ts';
 import { canBeOperationId } from '../../core/slack/command-arguments.ts';
 import { isJsonBody } from '../../core/slack/events.ts';
 import { PICKER_MODAL, type ReminderIds } from '../../core/slack/inbound.ts';

@@ -1,9 +1,9 @@
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { isApprovedByMuster } from '../../core/engine/armed.ts';
+import { isApprovedByMuster } from '../../core/engine/approvals/armed.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import type { StepResult } from '../../core/engine/protocol.ts';
-import { isAskingAboutStall } from '../../core/engine/stall.ts';
-import type { StepId } from '../../core/engine/steps.ts';
+import type { StepResult } from '../../core/engine/runner/protocol.ts';
+import { isAskingAboutStall } from '../../core/engine/runner/stall.ts';
+import type { StepId } from '../../core/engine/runner/steps.ts';
 import { getStepDefinition } from '../../core/operations/registry.ts';
 import { formatStallOverPage, formatStallPage } from '../../core/slack/messages/page.ts';
 import { publishPagerMessage } from '../aws/pager.ts';

@@ -14,7 +14,7 @@ import { evaluateStoreReplication } from '../../core/data/evaluate.ts';
 import type { ReplicationDirection } from '../../core/data/store.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { formatStoreName } from '../../core/engine/format/stores.ts';
-import type { StepDefinition } from '../../core/engine/step-definition.ts';
+import type { StepDefinition } from '../../core/engine/runner/step-definition.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { observeStores } from '../data/stores.ts';
 import type { Step } from '../engine/runner/step.ts';

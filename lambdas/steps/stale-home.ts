@@ -5,7 +5,7 @@ import { known, unknown } from '../../core/base/observed.ts';
 import { getRebuild, isStandbyRebuild } from '../../core/data/rebuild.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getStepData } from '../../core/engine/step-data.ts';
+import { getStepData } from '../../core/engine/runner/step-data.ts';
 import { getLatestVerifiedSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { type StaleSnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';

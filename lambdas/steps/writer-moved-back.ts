@@ -1,5 +1,5 @@
 import { findWriterRegion, getWriterMovement } from '../../core/data/database-state.ts';
-import type { NewEvent } from '../../core/engine/ledger.ts';
+import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
 import { formatWriterBackPauseReason, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import type { GoalObservation } from './goal-state.ts';

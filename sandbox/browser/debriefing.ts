@@ -1,5 +1,5 @@
 import { parseOperationKind } from '../../core/base/kinds.ts';
-import { isArmedRequest } from '../../core/engine/armed.ts';
+import { isArmedRequest } from '../../core/engine/approvals/armed.ts';
 import { formatDuration, getElapsed_s } from '../../core/engine/format/text.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { watchHome } from '../rehearsal/imposed-home.ts';

@@ -1,5 +1,5 @@
 import type { StepState } from '../../core/engine/folds/steps.ts';
-import type { PlanChoice } from '../../core/engine/ledger.ts';
+import type { PlanChoice } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { isOutage } from '../../core/plan/placement/users.ts';
 import { isMoveFromHome } from '../../core/plan/plan.ts';

@@ -1,4 +1,4 @@
-import { isGroupRound, isPausedForWave } from '../../core/engine/groups.ts';
+import { isGroupRound, isPausedForWave } from '../../core/engine/groups/groups.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { fieldsOf } from '../../simulator/slack/inputs.ts';
 import { objectsOf } from '../../simulator/slack/json.ts';

@@ -1,7 +1,7 @@
 import { servesBoth } from '../../core/base/config/serves.ts';
 import { formatDuration } from '../../core/base/units.ts';
 import { getLargestLoss_s } from '../../core/data/stores.ts';
-import { isApprovedByMuster } from '../../core/engine/armed.ts';
+import { isApprovedByMuster } from '../../core/engine/approvals/armed.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getTrafficKind, needsRoute53 } from '../world/kinds/traffic.ts';
 import { isTouched, OUTAGE_MINUTES, type PastOutage } from '../world/past-outages.ts';

@@ -1,5 +1,5 @@
-import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/engine/armed.ts';
-import { toEvents } from '../../core/engine/ledger.ts';
+import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/engine/approvals/armed.ts';
+import { toEvents } from '../../core/engine/ledger/ledger.ts';
 import { HOLD_REASONS } from '../../core/features/armed/decide.ts';
 import type { World } from '../world/world.ts';
 import { findArmedRequest } from './scenarios/armed.ts';

@@ -1,5 +1,5 @@
 import { listGroupMembers } from '../../core/config/groups.ts';
-import type { OperationOutcome } from '../../core/engine/ledger.ts';
+import type { OperationOutcome } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { World } from '../world/world.ts';
 import { measure, round } from './measure.ts';

@@ -1,4 +1,4 @@
-import { toEvents } from '../../core/engine/ledger.ts';
+import { toEvents } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';

@@ -1,5 +1,5 @@
-import { findPauseDecision } from '../../core/engine/approvals.ts';
-import { getStepRules } from '../../core/engine/steps.ts';
+import { findPauseDecision } from '../../core/engine/approvals/approvals.ts';
+import { getStepRules } from '../../core/engine/runner/steps.ts';
 import { listPausedSteps } from '../../core/slack/messages/state.ts';
 import { getAnswer } from '../world/own-functions.ts';
 import type { World } from '../world/world.ts';

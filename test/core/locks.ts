@@ -1,4 +1,4 @@
-import type { NewEvent, PersonLock } from '../../core/engine/ledger.ts';
+import type { NewEvent, PersonLock } from '../../core/engine/ledger/ledger.ts';
 import { listActiveLocks } from '../../core/engine/person-locks.ts';
 import { Streams } from './messages-world.ts';
 

@@ -1,7 +1,7 @@
 import { vi } from 'vitest';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
-import type { GroupRequest } from '../../core/engine/group-request.ts';
-import type { EventData, LedgerRecord } from '../../core/engine/ledger.ts';
+import type { GroupRequest } from '../../core/engine/groups/group-request.ts';
+import type { EventData, LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
 import { redrawFindings } from '../../lambdas/features/findings/publish.ts';
 import { publishGroup } from '../../lambdas/features/groups/publish.ts';

@@ -5,7 +5,7 @@ import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { known } from '../../core/base/observed.ts';
 import type { Stream } from '../../core/base/streams.ts';
-import { parseStoredEvent } from '../../core/engine/stored.ts';
+import { parseStoredEvent } from '../../core/engine/ledger/stored.ts';
 import { loadConfigFile } from '../../infra/config-file.ts';
 import { runStep } from '../../lambdas/engine/runner/run.ts';
 import { promoteDatabase } from '../../lambdas/steps/promote-database/step.ts';

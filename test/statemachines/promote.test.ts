@@ -173,7 +173,7 @@ describe('the approval', () => {
     expect(leadsTo('read-approval', answer('again'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('ask'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('done'))).toBe('request-approval-branch-ended');
-    // The step behind the group reads the decision again (core/engine/gate.ts).
+    // The step behind the group reads the decision again (core/engine/runner/gate.ts).
     expect(leadsTo('read-approval', answer('stop'))).toBe('request-approval-branch-ended');
   });
 });

@@ -1,6 +1,6 @@
 import type { HomeVerdict } from '../../plan/placement/home.ts';
 import { isFenceConfirmed } from '../fence/observation.ts';
-import type { EventData, LedgerEvent } from '../ledger.ts';
+import type { EventData, LedgerEvent } from '../ledger/ledger.ts';
 
 type TimestampedEventData<T extends keyof EventData> = EventData[T] & { readonly at: string };
 

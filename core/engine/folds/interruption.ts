@@ -1,10 +1,10 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { LedgerEvent } from '../ledger.ts';
-import type { StepId } from '../steps.ts';
+import type { LedgerEvent } from '../ledger/ledger.ts';
+import type { StepId } from '../runner/steps.ts';
 import type { StepState } from './steps.ts';
 
-declare module '../ledger.ts' {
+declare module '../ledger/ledger.ts' {
   interface EventData {
     /**
      * A heartbeat, written when the stream is otherwise idle. A gap in the stream therefore means that Muster did not

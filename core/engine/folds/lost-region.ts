@@ -1,6 +1,6 @@
 import type { HomeVerdict } from '../../plan/placement/home.ts';
 import type { PlanWithFacts } from '../../plan/plan.ts';
-import type { LedgerEvent } from '../ledger.ts';
+import type { LedgerEvent } from '../ledger/ledger.ts';
 import type { HomeHistory } from './home.ts';
 import type { ApprovalRound } from './rounds.ts';
 

@@ -1,7 +1,7 @@
-import type { LedgerEvent } from '../ledger.ts';
-import type { StepId } from '../steps.ts';
+import type { LedgerEvent } from '../ledger/ledger.ts';
+import type { StepId } from '../runner/steps.ts';
 
-declare module '../ledger.ts' {
+declare module '../ledger/ledger.ts' {
   interface EventData {
     /** SNS did not accept a page about a running operation. `step` is set if the page is needless once that step is done. */
     'page-failed': { readonly error: string; readonly step?: StepId };

@@ -1,9 +1,9 @@
 import type { Intent } from '../../plan/intent.ts';
 import { addSeconds } from '../../plan/loss.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
-import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../extension.ts';
-import type { LedgerEvent, VoteChoice } from '../ledger.ts';
-import type { StepId } from '../steps.ts';
+import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../approvals/extension.ts';
+import type { LedgerEvent, VoteChoice } from '../ledger/ledger.ts';
+import type { StepId } from '../runner/steps.ts';
 
 export interface Vote {
   readonly identity: string;
@@ -42,7 +42,7 @@ export interface ApprovalRound {
   /** When the newest page failed. Undefined if it did not. */
   readonly pageFailedAt?: string | undefined;
   readonly votes: readonly Vote[];
-  /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
+  /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/approvals/armed.ts). */
   readonly announcedAt?: string;
   readonly armedHold?: { readonly says: string; readonly at: string };
   /**

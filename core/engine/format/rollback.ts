@@ -1,6 +1,6 @@
+import { getApprovedApp } from '../approvals/terms.ts';
 import type { Operation } from '../operation.ts';
-import { getStepRules } from '../steps.ts';
-import { getApprovedApp } from '../terms.ts';
+import { getStepRules } from '../runner/steps.ts';
 import { planRollback } from '../undo.ts';
 
 /** Returns what Muster rolls back if the operation ends before its point of no return, or undefined if there is nothing. */

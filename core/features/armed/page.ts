@@ -1,5 +1,5 @@
 import type { Config } from '../../base/config/schema.ts';
-import { isApprovedByMuster } from '../../engine/armed.ts';
+import { isApprovedByMuster } from '../../engine/approvals/armed.ts';
 import { getFirstAskedAt } from '../../engine/folds/steps.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { STEPS_THAT_PAGE } from '../../reconciler/stuck.ts';
@@ -7,7 +7,7 @@ import { formatChannelUrl } from '../../slack/messages/page.ts';
 import { formatPlainSummary } from '../../slack/messages/root.ts';
 import { listPausedSteps } from '../../slack/messages/state.ts';
 
-declare module '../../engine/ledger.ts' {
+declare module '../../engine/ledger/ledger.ts' {
   interface EventData {
     /** In the view# stream: the pauses and questions that people were paged for. Written after SNS accepts the page. */
     'armed-paged': { readonly keys: readonly string[] };

@@ -1,4 +1,4 @@
-import type { VetoPoll, VetoWindow } from '../../engine/armed.ts';
+import type { VetoPoll, VetoWindow } from '../../engine/approvals/armed.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { hasRegionAnswered } from '../../plan/placement/placement.ts';

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getApprovedAppOr } from '../../engine/approvals/terms.ts';
 import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { findStandingTakeOut } from '../../engine/rotation.ts';
-import { getApprovedAppOr } from '../../engine/terms.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 
 /** An ended operation whose result, such as a fence, Muster still enforces, but would forget under a new muster.yaml. */

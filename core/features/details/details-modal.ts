@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../../engine/drill-growth.ts';
 import {
   type Block,
@@ -16,8 +17,7 @@ import {
 } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime, prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { StepId } from '../../engine/steps.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
 import { listDrillChecks } from '../../operations/drill-checks.ts';
 import { isMove, isMoveFromHome } from '../../plan/plan.ts';
 import {

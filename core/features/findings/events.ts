@@ -35,6 +35,6 @@ interface FindingRef {
   readonly click?: string;
 }
 
-declare module '../../engine/ledger.ts' {
+declare module '../../engine/ledger/ledger.ts' {
   interface EventData extends FindingEvents {}
 }

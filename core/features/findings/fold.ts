@@ -1,4 +1,4 @@
-import type { EventData, LedgerEvent } from '../../engine/ledger.ts';
+import type { EventData, LedgerEvent } from '../../engine/ledger/ledger.ts';
 
 /**
  * The current state of a finding. `owner` and `due` are null until it is assigned, and `closed` is null while it is

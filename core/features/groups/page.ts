@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import type { Vote } from '../../engine/folds/rounds.ts';
-import { isGroupRound, needsGroupApproval } from '../../engine/groups.ts';
+import { isGroupRound, needsGroupApproval } from '../../engine/groups/groups.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { formatApprovalPage, PAGE_FORMATTERS } from '../../slack/messages/page.ts';
 import { formatGroupText } from './group-message.ts';

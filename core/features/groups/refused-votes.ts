@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatUncountedVote } from '../../slack/messages/thread-votes.ts';
 

@@ -1,4 +1,4 @@
-import type { PlanChoice } from '../../engine/ledger.ts';
+import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 
 export type MemberChoice = Pick<PlanChoice, 'plan' | 'facts'>;
 

@@ -1,8 +1,8 @@
 import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { formatList, quoteText } from '../../engine/format/block-kit.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { findOpenApproval, getPhase, listPendingApprovers } from '../../slack/messages/state.ts';
 
 /**

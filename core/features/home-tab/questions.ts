@@ -3,7 +3,7 @@ import type { Identity } from '../../base/people.ts';
 import { formatCount } from '../../base/units.ts';
 import * as kit from '../../engine/format/block-kit.ts';
 import { capitalize, formatPlanTitle, formatSlackTime } from '../../engine/format/text.ts';
-import { isGroupRound } from '../../engine/groups.ts';
+import { isGroupRound } from '../../engine/groups/groups.ts';
 import { formatArmedMoveAnnouncement } from '../../slack/messages/armed.ts';
 import { renderPauseButtons, renderVoteButtons } from '../../slack/messages/root-buttons.ts';
 import { formatPersonName, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';

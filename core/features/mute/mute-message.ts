@@ -1,7 +1,7 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
-import type { Mute } from '../../engine/mute.ts';
+import type { Mute } from '../../engine/watch/mute.ts';
 import { formatShortReason } from '../../slack/messages/locks.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { getTrafficRules } from '../../traffic/kinds.ts';

@@ -1,13 +1,13 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { RETRY_WINDOW_HOURS } from '../../engine/adjustment-due.ts';
+import { getApprovedAppOr } from '../../engine/approvals/terms.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import { hasOpenedKeptDatabase, isFencing, mayHaveMovedApplication } from '../../engine/intent.ts';
+import type { IndexEntry, OperationIndex } from '../../engine/ledger/operation-index.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
-import type { IndexEntry, OperationIndex } from '../../engine/operation-index.ts';
 import { findDialsOfRotation, hasSetRotation } from '../../engine/rotation.ts';
-import { getStepRules, isStepId, type StepId } from '../../engine/steps.ts';
-import { getApprovedAppOr } from '../../engine/terms.ts';
+import { getStepRules, isStepId, type StepId } from '../../engine/runner/steps.ts';
 import { isHomeBackToNormal, planRollback } from '../../engine/undo.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isSuccessfulPractice } from '../reminders/open-issues.ts';

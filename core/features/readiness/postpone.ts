@@ -1,7 +1,7 @@
 import { isRebuildOnly } from '../../data/rebuild.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { StepId } from '../../engine/steps.ts';
-import { secondsSince } from '../../engine/waiting.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
+import { secondsSince } from '../../engine/runner/waiting.ts';
 import { isMove } from '../../plan/plan.ts';
 
 /** One hourly run may be left out. After two, every application's checks are overdue, which holds armed promotes. */

@@ -39,6 +39,6 @@ export interface PassedOverPerson {
   readonly why: 'left the rota' | 'left Slack';
 }
 
-declare module '../../engine/ledger.ts' {
+declare module '../../engine/ledger/ledger.ts' {
   interface EventData extends ReminderEvents {}
 }

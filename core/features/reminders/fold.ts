@@ -1,5 +1,5 @@
 import type { Day } from '../../base/calendar.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 
 /** A reminder that people got, or may have got. */
 interface SentReminder {

@@ -1,5 +1,5 @@
 import type { StoreLoss } from '../../data/store.ts';
-import type { OperationOutcome } from '../../engine/ledger.ts';
+import type { OperationOutcome } from '../../engine/ledger/ledger.ts';
 import type { RunMode } from '../../plan/live-drill.ts';
 import type { Finding } from '../findings/fold.ts';
 import type { PastRunMetrics, ReportCriterion } from './criteria.ts';

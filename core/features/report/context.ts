@@ -1,6 +1,6 @@
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { foldFindings } from '../findings/fold.ts';
 import type { ReportContext } from './content.ts';
 import { toPastRunMetrics } from './criteria.ts';

@@ -1,7 +1,7 @@
 import { listFurtherEntrances } from '../../base/config/entrances.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { findLastEntranceCheck, listUnverifiedEntrances } from '../../engine/entrances.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { isMove } from '../../plan/plan.ts';
 import type { OperationReport } from './content.ts';
 

@@ -1,5 +1,5 @@
 import { isDay } from '../../base/calendar.ts';
-import type { LedgerRecord } from '../../engine/ledger.ts';
+import type { LedgerRecord } from '../../engine/ledger/ledger.ts';
 
 /** Secrets that could be used to forge a decision: a state machine's task token, and a confirmation's nonce. */
 const REDACTED_KEYS = ['token', 'nonce'];

@@ -1,11 +1,11 @@
 import type { Config } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
 import { formatNamesById } from '../../base/people.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { hasDrillStartedNothing } from '../../engine/drill-growth.ts';
 import { getElapsed_s, getOperationKindTitle } from '../../engine/format/text.ts';
-import type { LedgerEvent, OperationOutcome } from '../../engine/ledger.ts';
+import type { LedgerEvent, OperationOutcome } from '../../engine/ledger/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 import { toPastRunMetrics } from './criteria.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { formatNamesById } from '../../base/people.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** A round of approval. `decision` is null if the round is undecided, or if approval was no longer needed. */

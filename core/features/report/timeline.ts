@@ -1,7 +1,7 @@
 import { compareByTime } from '../../base/order.ts';
 import { formatAct } from '../../engine/format/acts.ts';
 import { getStepTitle } from '../../engine/format/text.ts';
-import type { StepOutcome } from '../../engine/ledger.ts';
+import type { StepOutcome } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** Something that took time, or happened at one instant (`until` equals `at`). Times are UTC, ISO 8601. */

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { mayMove } from '../../base/mode.ts';
 import { isFormerHome } from '../../base/side.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../../plan/capacity/without-services.ts';
 import { isOpenForUsers } from '../../steps/fence/stranded-users.ts';

@@ -1,13 +1,13 @@
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
-import { findOpenVetoWindow } from '../../engine/armed.ts';
+import { findOpenVetoWindow } from '../../engine/approvals/armed.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { formatSeparation } from '../../engine/format/partners.ts';
 import { formatDuration, getElapsed_s, getStepTitle } from '../../engine/format/text.ts';
+import { findPartnerWait, findSeparation } from '../../engine/groups/partner-wait.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { findPartnerWait, findSeparation } from '../../engine/partner-wait.ts';
-import { getPauseOutlook } from '../../engine/resume.ts';
-import { findPendingAbort } from '../../engine/stall.ts';
+import { getPauseOutlook } from '../../engine/runner/resume.ts';
+import { findPendingAbort } from '../../engine/runner/stall.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
 export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'asking' || phase === 'paused';

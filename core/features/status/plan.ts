@@ -5,7 +5,7 @@ import { withManualAdvice } from '../../base/manual-advice.ts';
 import type { Mode } from '../../base/mode.ts';
 import type { Refusal } from '../../base/refusals.ts';
 import type { Result } from '../../base/result.ts';
-import type { PlanChoice } from '../../engine/ledger.ts';
+import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 import { describeSteps } from '../../operations/describe.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';

@@ -1,5 +1,5 @@
 import type { OperationKind } from '../../base/kinds.ts';
-import type { OperationOutcome } from '../../engine/ledger.ts';
+import type { OperationOutcome } from '../../engine/ledger/ledger.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
 /** One line of `muster watch --json`. The command prints a line for each update. */

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
-import type { RecordedPlacement } from '../../engine/placement-history.ts';
+import type { RecordedPlacement } from '../../engine/watch/placement-history.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { AVAILABILITIES, type Availability, evaluateAvailability, getSeverity } from './availability.ts';

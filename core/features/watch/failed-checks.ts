@@ -9,7 +9,7 @@ export interface FailedChecks {
   readonly isShare: boolean;
 }
 
-declare module '../../engine/ledger.ts' {
+declare module '../../engine/ledger/ledger.ts' {
   interface EventData {
     /** The failed checks in the first observation of a watch run. Stored in a separate watch# stream. */
     'checks-failed': FailedChecks;

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';

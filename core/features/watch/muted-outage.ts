@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
-import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
-import type { Mute } from '../../engine/mute.ts';
+import type { LedgerEvent, PersonLock } from '../../engine/ledger/ledger.ts';
+import type { Mute } from '../../engine/watch/mute.ts';
 import { hasRegionAnswered, isRegionLost, type Placement } from '../../plan/placement/placement.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { formatShortLock } from '../../slack/messages/locks.ts';

@@ -1,6 +1,6 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../data/recent-lag.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** A database, table or bucket whose replication is lagging or broken. */
@@ -32,7 +32,7 @@ interface ReplicationEvents {
   };
 }
 
-declare module '../../engine/ledger.ts' {
+declare module '../../engine/ledger/ledger.ts' {
   interface EventData extends ReplicationEvents {}
 }
 

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
-import type { RecordedPlacement } from '../../engine/placement-history.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
+import type { RecordedPlacement } from '../../engine/watch/placement-history.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';
 import { buildAvailabilityChange } from './availability.ts';

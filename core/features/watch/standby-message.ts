@@ -1,6 +1,6 @@
 import { type Message, quoteText, section, stripBold } from '../../engine/format/block-kit.ts';
 
-declare module '../../engine/ledger.ts' {
+declare module '../../engine/ledger/ledger.ts' {
   interface EventData {
     /**
      * Records the Slack message about a failing standby. `isOver` is true after its recovery. Stored in a separate

@@ -1,4 +1,4 @@
-import { findOpenVetoWindow } from '../../engine/armed.ts';
+import { findOpenVetoWindow } from '../../engine/approvals/armed.ts';
 import { formatSlackTimeWithSeconds } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 

@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { StepId } from '../../engine/steps.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
 
 /** A link to a resource in the AWS console. AWS does not document these URLs (docs/internals/aws-checks.md). */
 interface ConsoleLink {

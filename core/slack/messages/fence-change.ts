@@ -1,6 +1,6 @@
 import type { FenceState } from '../../engine/fence/observation.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 
 type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;
 

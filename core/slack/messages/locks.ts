@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { type Block, packSections, quoteText } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime } from '../../engine/format/text.ts';
-import type { PersonLock } from '../../engine/ledger.ts';
+import type { PersonLock } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { renderMultilineInput } from './inputs.ts';
 import { countLinesAboveField } from './rows.ts';

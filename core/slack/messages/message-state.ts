@@ -1,6 +1,6 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { StepId } from '../../engine/steps.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
 import { listDrillChecks } from '../../operations/drill-checks.ts';
 import { listSteps } from '../../operations/registry.ts';
 import { listApplicableSteps } from './progress.ts';

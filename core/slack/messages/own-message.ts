@@ -1,4 +1,4 @@
-import { isGroupRound } from '../../engine/groups.ts';
+import { isGroupRound } from '../../engine/groups/groups.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { listPausedSteps } from './state.ts';
 import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread.ts';

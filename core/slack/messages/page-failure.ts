@@ -1,4 +1,4 @@
-import { isApprovedByMuster } from '../../engine/armed.ts';
+import { isApprovedByMuster } from '../../engine/approvals/armed.ts';
 import {
   formatBold,
   type Message,

@@ -1,9 +1,9 @@
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { isPausedBeforeMove, type StepState } from '../../engine/folds/steps.ts';
 import { type Block, context } from '../../engine/format/block-kit.ts';
+import { findPartnerWait } from '../../engine/groups/partner-wait.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { findPartnerWait } from '../../engine/partner-wait.ts';
-import { ASK_AFTER_STALL_S } from '../../engine/stall.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
+import { ASK_AFTER_STALL_S } from '../../engine/runner/stall.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { countScreenRows } from './rows.ts';
 import type { Phase } from './state.ts';

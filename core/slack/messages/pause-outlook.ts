@@ -1,11 +1,11 @@
 import { assertNever } from '../../base/refusals.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { formatSlackDateTime, formatSlackTime } from '../../engine/format/text.ts';
-import { getPauseDeadline } from '../../engine/gate.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getPauseOutlook, isMoving } from '../../engine/resume.ts';
-import { isAbortOpen } from '../../engine/stall.ts';
-import { getStepRules } from '../../engine/steps.ts';
+import { getPauseDeadline } from '../../engine/runner/gate.ts';
+import { getPauseOutlook, isMoving } from '../../engine/runner/resume.ts';
+import { isAbortOpen } from '../../engine/runner/stall.ts';
+import { getStepRules } from '../../engine/runner/steps.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 
 /** A shorter backoff is over before people have read the question. */

@@ -1,10 +1,10 @@
 import { needsWritesStopped } from '../../data/kinds.ts';
 import { getLargestLoss_s, hasUnconfirmedStore } from '../../data/stores.ts';
+import { getDeclineEffect } from '../../engine/approvals/rounds.ts';
 import { formatStillDownNote } from '../../engine/format/loss.ts';
 import { formatDuration, quoteFirstSentence } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getDeclineEffect } from '../../engine/rounds.ts';
-import { doesDeclineStopTries } from '../../engine/stall.ts';
+import { doesDeclineStopTries } from '../../engine/runner/stall.ts';
 import { describeRecovery, isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import type { Plan, PlanWithFacts } from '../../plan/plan.ts';
 

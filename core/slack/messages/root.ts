@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { addChannelHint } from '../../base/slash-command.ts';
+import { withPendingPlan } from '../../engine/approvals/rounds.ts';
 import { withClaims } from '../../engine/claims.ts';
 import {
   actions,
@@ -15,7 +16,6 @@ import { toMessage, toPlainSentences } from '../../engine/format/message.ts';
 import { quoteStepTitle } from '../../engine/format/text.ts';
 import { hasReport } from '../../engine/has-report.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { withPendingPlan } from '../../engine/rounds.ts';
 import { listStepLinkTexts } from './console-links.ts';
 import { renderEndButtons, renderEndNotification, renderUnfoldedSection, summarizeEnd } from './end-summary.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';

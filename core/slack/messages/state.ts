@@ -8,17 +8,17 @@ import {
   listEligibleApprovers,
   listRemainingApprovers,
   type QuorumState,
-} from '../../engine/approvals.ts';
-import { isArmedRequest } from '../../engine/armed.ts';
+} from '../../engine/approvals/approvals.ts';
+import { isArmedRequest } from '../../engine/approvals/armed.ts';
+import { getDeclineEffect } from '../../engine/approvals/rounds.ts';
+import { getSoloApprovalAllowedAt } from '../../engine/approvals/solo-approval.ts';
 import type { ApprovalRound } from '../../engine/folds/rounds.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
 import { getCurrentRound, type MoveOperation, type Operation } from '../../engine/operation.ts';
-import { getDeclineEffect } from '../../engine/rounds.ts';
-import { getSoloApprovalAllowedAt } from '../../engine/solo-approval.ts';
-import { findCallStallEnd, findPendingAbort } from '../../engine/stall.ts';
-import { getStepRules } from '../../engine/steps.ts';
+import { findCallStallEnd, findPendingAbort } from '../../engine/runner/stall.ts';
+import { getStepRules } from '../../engine/runner/steps.ts';
 import { getCurrentUserObservation } from '../../engine/users.ts';
 import { formatTrafficLocation, formatWriterLocation } from './locations-by-steps.ts';
 

@@ -1,7 +1,7 @@
 import { getDatabaseDeletion } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-data.ts';
+import { getStepData } from '../../engine/runner/step-data.ts';
 import { type StaleSnapshotData, snapshotStale } from '../snapshot-stale/definition.ts';
 
 export interface RetakenSnapshot {

@@ -3,7 +3,7 @@ import type { Need } from '../../base/need.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
 import { isHomeLost } from '../../engine/folds/lost-region.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { StepId } from '../../engine/steps.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
 import { assessMove, type Evidence } from '../../plan/assessment/assess-move.ts';
 import type { Assessment, Objection } from '../../plan/assessment/assessment.ts';
 import { listNeeds } from '../../plan/assessment/needs.ts';

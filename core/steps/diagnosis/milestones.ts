@@ -1,7 +1,7 @@
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-data.ts';
-import type { StepId } from '../../engine/steps.ts';
+import { getStepData } from '../../engine/runner/step-data.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
 import { findFirstUserStoppingAct, listUserImpactTimes } from '../../engine/users.ts';
 import { verify } from '../verify/definition.ts';
 

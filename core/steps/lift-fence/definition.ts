@@ -4,8 +4,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/step-definition.ts';
-import { STEP_RULES } from '../../engine/steps.ts';
+} from '../../engine/runner/step-definition.ts';
+import { STEP_RULES } from '../../engine/runner/steps.ts';
 
 /** Returns the listeners to reopen in `to`. Empty for the standby, because Muster closes only home's listeners. */
 export const listListenersToOpen = (to: string, app: ApplicationConfig): readonly string[] =>

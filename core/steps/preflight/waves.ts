@@ -1,8 +1,8 @@
 import { formatList } from '../../engine/format/block-kit.ts';
 import { shortenToSentences } from '../../engine/format/text.ts';
-import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../engine/groups.ts';
+import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../engine/groups/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
+import { getLastDecisionTime, secondsSince } from '../../engine/runner/waiting.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { isMove } from '../../plan/plan.ts';

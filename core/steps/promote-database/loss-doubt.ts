@@ -1,7 +1,7 @@
 import { formatCountNouns } from '../../compute/kinds.ts';
 import { keepsOldWriterRunning, needsWritesStopped } from '../../data/kinds.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { getPreviousCapacity } from '../../engine/undo.ts';
 
 /**

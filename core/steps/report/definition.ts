@@ -1,5 +1,9 @@
-import { describeReadOnlyStep, INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
-import { STEP_RULES } from '../../engine/steps.ts';
+import {
+  describeReadOnlyStep,
+  INTERNAL_STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/runner/step-definition.ts';
+import { STEP_RULES } from '../../engine/runner/steps.ts';
 
 export const report: StepDefinition<'report'> = {
   ...INTERNAL_STEP_DEFAULTS,

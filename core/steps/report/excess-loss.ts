@@ -1,6 +1,6 @@
 import type { Operation } from '../../engine/operation.ts';
 import type { ExcessLoss } from '../../engine/report.ts';
-import { getStepData } from '../../engine/step-data.ts';
+import { getStepData } from '../../engine/runner/step-data.ts';
 import { getLatestFenceVerdict } from '../fence/verdict.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { listExcessWrites } from '../promote-database/growing-loss.ts';

@@ -2,7 +2,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RescueSnapshot } from '../../engine/report.ts';
-import { getStepData } from '../../engine/step-data.ts';
+import { getStepData } from '../../engine/runner/step-data.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';

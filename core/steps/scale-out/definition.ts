@@ -5,8 +5,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/step-definition.ts';
-import { STEP_RULES } from '../../engine/steps.ts';
+} from '../../engine/runner/step-definition.ts';
+import { STEP_RULES } from '../../engine/runner/steps.ts';
 import { findServiceStartStep, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity/capacity-calls.ts';
 
 export interface ScaleOutData {

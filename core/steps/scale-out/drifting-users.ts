@@ -1,6 +1,6 @@
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getApprovedApp } from '../../engine/terms.ts';
 import { listUserObservations } from '../../engine/users.ts';
 import { lacksConfirmedFence } from '../fence/verdict.ts';
 import { isStandbyDetachedBy, wasOldDatabaseWritten } from '../verify/detached-database.ts';

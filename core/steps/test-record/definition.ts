@@ -6,8 +6,8 @@ import {
   describeReversibleStep,
   describeUnneededStep,
   type StepDefinition,
-} from '../../engine/step-definition.ts';
-import { STEP_RULES } from '../../engine/steps.ts';
+} from '../../engine/runner/step-definition.ts';
+import { STEP_RULES } from '../../engine/runner/steps.ts';
 
 export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

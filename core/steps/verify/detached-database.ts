@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { findIntentHolder } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-data.ts';
+import { getStepData } from '../../engine/runner/step-data.ts';
 import { listUserObservations } from '../../engine/users.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';

@@ -1,6 +1,6 @@
 import { findLastEntranceCheck } from '../../engine/entrances.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-data.ts';
+import { getStepData } from '../../engine/runner/step-data.ts';
 import { verify } from './definition.ts';
 
 /**

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { isRebuildOnly } from '../../../core/data/rebuild.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
-import { getStepElapsed_s, secondsSince } from '../../../core/engine/waiting.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import { getStepElapsed_s, secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { orientAppForMove, orientAppForRebuild } from '../../../core/plan/direction.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import { findAssumeRoleRefusal } from '../../base/account-credentials.ts';

@@ -1,8 +1,8 @@
-import type { FailedRead } from '../../../core/engine/ledger.ts';
-import { MIN_PROGRESS_INTERVAL_S } from '../../../core/engine/pace.ts';
-import type { StepResult } from '../../../core/engine/protocol.ts';
-import { ASK_AFTER_STALL_S } from '../../../core/engine/stall.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import type { FailedRead } from '../../../core/engine/ledger/ledger.ts';
+import { MIN_PROGRESS_INTERVAL_S } from '../../../core/engine/runner/pace.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import { ASK_AFTER_STALL_S } from '../../../core/engine/runner/stall.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { getRunMode } from '../../../core/plan/live-drill.ts';
 import { type Attempt, findAccessBlocker, isBestEffort, pauseOrEndUnconfirmed } from './attempt.ts';
 import { formatElapsed, isOutOfTime } from './patience.ts';

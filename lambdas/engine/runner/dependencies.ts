@@ -1,5 +1,5 @@
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepResult } from '../../../core/engine/protocol.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
 import type { Dependencies } from '../dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
 

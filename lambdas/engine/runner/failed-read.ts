@@ -1,7 +1,7 @@
 import { getFunctionRoleName } from '../../../core/base/access.ts';
 import { isDenialCode } from '../../../core/base/observed.ts';
 import { simplifyAccessDenied } from '../../../core/base/shorten.ts';
-import type { FailedRead } from '../../../core/engine/ledger.ts';
+import type { FailedRead } from '../../../core/engine/ledger/ledger.ts';
 import { isThrottleCode, toCallFailure } from '../../base/errors.ts';
 import type { FailedCall } from '../../base/failed-calls.ts';
 import { logError } from '../../base/log.ts';

@@ -1,6 +1,6 @@
-import { listHolds } from '../../../core/engine/holds.ts';
-import type { StepResult } from '../../../core/engine/protocol.ts';
-import { isAskingAboutStall } from '../../../core/engine/stall.ts';
+import { listHolds } from '../../../core/engine/runner/holds.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import { isAskingAboutStall } from '../../../core/engine/runner/stall.ts';
 import { findWithheldReason } from '../../../core/engine/withheld.ts';
 import { getRunMode } from '../../../core/plan/live-drill.ts';
 import type { Attempt } from './attempt.ts';

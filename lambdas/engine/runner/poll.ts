@@ -1,7 +1,7 @@
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getLedgerCacheTtl_s, getMinPollInterval_s, getThrottleBackoff_s } from '../../../core/engine/pace.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import { getLedgerCacheTtl_s, getMinPollInterval_s, getThrottleBackoff_s } from '../../../core/engine/runner/pace.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { getApplicationRequestCount } from '../../aws/application-request.ts';
 import type { PollDependencies } from './dependencies.ts';
 import { ResponseCache } from './response-cache.ts';

@@ -1,7 +1,7 @@
-import type { EventData } from '../../../core/engine/ledger.ts';
-import { getProgressInterval_s, MIN_PROGRESS_INTERVAL_S } from '../../../core/engine/pace.ts';
-import { isAskingAboutStall } from '../../../core/engine/stall.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import type { EventData } from '../../../core/engine/ledger/ledger.ts';
+import { getProgressInterval_s, MIN_PROGRESS_INTERVAL_S } from '../../../core/engine/runner/pace.ts';
+import { isAskingAboutStall } from '../../../core/engine/runner/stall.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepContext } from './step.ts';
 import { appendUnlessEnded } from './step-events.ts';

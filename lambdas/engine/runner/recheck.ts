@@ -1,10 +1,10 @@
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import { getFirstAskedAt } from '../../../core/engine/folds/steps.ts';
-import { GATE_POLL_INTERVAL_S } from '../../../core/engine/pace.ts';
-import type { StepResult } from '../../../core/engine/protocol.ts';
-import { isKeptPausedByLock, mayResume } from '../../../core/engine/resume.ts';
-import { isAskingAboutStall } from '../../../core/engine/stall.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { getPausedPollInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
+import { GATE_POLL_INTERVAL_S } from '../../../core/engine/runner/pace.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import { isKeptPausedByLock, mayResume } from '../../../core/engine/runner/resume.ts';
+import { isAskingAboutStall } from '../../../core/engine/runner/stall.ts';
+import { getPausedPollInterval_s, secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { tryCall } from '../../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
 import { type AttemptResult, recordIfAbandonedByAws, runAttempt } from './evaluate.ts';

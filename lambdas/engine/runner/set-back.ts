@@ -1,8 +1,8 @@
 import type { Act } from '../../../core/aws/acts.ts';
-import type { StepResult } from '../../../core/engine/protocol.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import { ASK_AFTER_STALL_S } from '../../../core/engine/runner/stall.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { describeUndoneChange } from '../../../core/engine/set-back.ts';
-import { ASK_AFTER_STALL_S } from '../../../core/engine/stall.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
 import { mustShowChange, rememberAccepted } from '../accepted-changes.ts';
 import { type Attempt, isBestEffort, pauseOrEndUnconfirmed } from './attempt.ts';
 import type { StepChange, StepContext } from './step.ts';

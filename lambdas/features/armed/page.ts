@@ -1,6 +1,6 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
-import { hasArmedApplication } from '../../../core/engine/armed.ts';
+import { hasArmedApplication } from '../../../core/engine/approvals/armed.ts';
 import { formatUnattendedPage, listUnattendedWaitKeys } from '../../../core/features/armed/page.ts';
 import { publishPagerMessage } from '../../aws/pager.ts';
 import { toCallFailure, tryCall } from '../../base/errors.ts';

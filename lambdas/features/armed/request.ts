@@ -1,5 +1,5 @@
 import type { Refusal } from '../../../core/base/refusals.ts';
-import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../core/engine/approvals/armed.ts';
 import {
   type ArmedDecision,
   createArmedHold,

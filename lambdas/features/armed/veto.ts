@@ -1,5 +1,5 @@
 import { findIdentity } from '../../../core/base/people.ts';
-import { findOpenVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts';
+import { findOpenVetoWindow, type VetoPoll } from '../../../core/engine/approvals/armed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';

@@ -1,7 +1,7 @@
-import { foldAbort } from '../../../core/engine/abort.ts';
-import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals.ts';
-import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/armed.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/approvals.ts';
+import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/approvals/armed.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { foldAbort } from '../../../core/engine/runner/abort.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
 import { wakeExecution } from '../../aws/executions.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';

@@ -1,5 +1,5 @@
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { computeApplicationCost, formatCostReport } from '../../../core/features/cost/cost-message.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';

@@ -4,7 +4,7 @@ import type { Identity } from '../../../core/base/people.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import type { ModalView } from '../../../core/engine/format/block-kit.ts';
-import { type LedgerRecord, type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
+import { type LedgerRecord, type NewEvent, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import {
   type FindingAction,

@@ -1,8 +1,8 @@
 import type { Config } from '../../../core/base/config/schema.ts';
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
-import { type EventData, toEvents } from '../../../core/engine/ledger.ts';
+import { type EventData, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { deriveDrillFindings } from '../../../core/features/findings/drill-findings.ts';
 import { renderFindingsMessage } from '../../../core/features/findings/findings-message.ts';
 import { findFindingsMessage, foldFindings } from '../../../core/features/findings/fold.ts';

@@ -1,6 +1,6 @@
 import { normalizeTypedName } from '../../../core/base/name-matching.ts';
 import { refuse } from '../../../core/base/refusals.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { type FollowUp, listFollowUps, withoutRebuildAdvice } from '../../../core/operations/follow-ups.ts';
 import { formatFollowUp } from '../../../core/slack/messages/follow-ups.ts';
 import { formatPersonName } from '../../../core/slack/messages/state.ts';

@@ -2,7 +2,7 @@ import { logError } from '../../base/log.ts';
 import { sleep, startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 
 /**
- * Starting four plans a second stays within AWS's rate limits (core/engine/pace.ts). Throttled calls could give a wrong
+ * Starting four plans a second stays within AWS's rate limits (core/engine/runner/pace.ts). Throttled calls could give a wrong
  * verdict on home's health.
  */
 const START_INTERVAL_MS = 250;

@@ -1,6 +1,6 @@
 import { listGroupMembers } from '../../../core/config/groups.ts';
+import { isSameRequest } from '../../../core/engine/approvals/same-request.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { isSameRequest } from '../../../core/engine/same-request.ts';
 import type { GroupDraft } from '../../../core/features/groups/group-modals.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';

@@ -1,9 +1,9 @@
 import { type Message, packLines, SLACK_LIMITS } from '../../../core/engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
-import type { GroupRequest } from '../../../core/engine/group-request.ts';
-import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
+import type { GroupRequest } from '../../../core/engine/groups/group-request.ts';
+import { type LedgerEvent, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { formatActionHint } from '../../../core/features/groups/end-lines.ts';
 import { getGroupStatus, MAX_GROUP_MENTIONS, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatMemberLines, formatMemberSummaryLines, toMemberPlan } from '../../../core/features/groups/lines.ts';

@@ -3,7 +3,7 @@ import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { err } from '../../../core/base/result.ts';
 import { countMovableMembers, findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
-import type { LeftOutMember } from '../../../core/engine/group-request.ts';
+import type { LeftOutMember } from '../../../core/engine/groups/group-request.ts';
 import { listLeftByPlan } from '../../../core/engine/left-behind.ts';
 import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
 import * as lines from '../../../core/features/groups/lines.ts';

@@ -1,6 +1,6 @@
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import { toMessage } from '../../../core/engine/format/message.ts';
-import type { EventData, LedgerEvent } from '../../../core/engine/ledger.ts';
+import type { EventData, LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
 import { SlackCallError } from '../../slack/notify/call-errors.ts';
 import type { PublishDependencies } from '../../slack/notify/publish-context.ts';
 import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';

@@ -1,4 +1,4 @@
-import type { GroupRequest } from '../../../core/engine/group-request.ts';
+import type { GroupRequest } from '../../../core/engine/groups/group-request.ts';
 import { findIntendedRegion } from '../../../core/engine/intent.ts';
 import { findApprovedRound } from '../../../core/engine/operation.ts';
 import {

@@ -1,5 +1,5 @@
 import { refuse } from '../../../core/base/refusals.ts';
-import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
+import { type LedgerRecord, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listActiveLocks } from '../../../core/engine/person-locks.ts';
 import { formatLockedReply, renderLockedMessage, toLocksData } from '../../../core/features/locks/locks-message.ts';

@@ -1,5 +1,5 @@
 import { refuse } from '../../../core/base/refusals.ts';
-import { type PersonLock, toEvents } from '../../../core/engine/ledger.ts';
+import { type PersonLock, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { findLockToRemove, listActiveLocks } from '../../../core/engine/person-locks.ts';
 import {
   formatUnlockedReply,

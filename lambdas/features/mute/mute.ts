@@ -1,6 +1,6 @@
 import { refuse } from '../../../core/base/refusals.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
-import { findActiveMute } from '../../../core/engine/mute.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { findActiveMute } from '../../../core/engine/watch/mute.ts';
 import { formatMutedPost, formatMutedReply, formatUnmutedPost } from '../../../core/features/mute/mute-message.ts';
 import { getWatchContext } from '../../../core/features/watch/watch-context.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';

@@ -4,7 +4,7 @@ import { mayMove } from '../../../core/base/mode.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Readiness } from '../../../core/engine/readiness.ts';
-import { canTestWriteUrl, hasWriteUrlWarning } from '../../../core/engine/test-write.ts';
+import { canTestWriteUrl, hasWriteUrlWarning } from '../../../core/engine/watch/test-write.ts';
 import { CONCLUSIVE_WAIT_MS, COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { sendWriteRequest } from '../../aws/write-request.ts';

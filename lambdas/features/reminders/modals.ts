@@ -3,7 +3,7 @@ import type { Identity } from '../../../core/base/people.ts';
 import { assertNever, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { escapeEntities, type ModalView, quoteText } from '../../../core/engine/format/block-kit.ts';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { getNextRehearsal } from '../../../core/features/reminders/due.ts';
 import { parseReminderAction, type ReminderAction } from '../../../core/features/reminders/ids.ts';
 import { formatMention } from '../../../core/features/reminders/reminder-message.ts';

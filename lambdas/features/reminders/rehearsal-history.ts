@@ -3,7 +3,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
 import { withManualAdvice } from '../../../core/base/manual-advice.ts';
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { areUsersPromoted } from '../../../core/engine/rotation.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';

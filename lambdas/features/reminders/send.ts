@@ -1,7 +1,7 @@
 import type { Day } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { toFallbackMessage } from '../../../core/engine/format/block-kit.ts';
-import { type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
+import { type NewEvent, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { type ReminderContent, renderReminderMessage } from '../../../core/features/reminders/reminder-message.ts';
 import { findDueReminder, listDueTopicIds } from '../../../core/features/reminders/round.ts';

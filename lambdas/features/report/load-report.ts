@@ -1,5 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { OperationReport } from '../../../core/features/report/content.ts';
 import { buildReportContext } from '../../../core/features/report/context.ts';

@@ -1,6 +1,6 @@
 import { SELF_TEST } from '../../../core/base/kinds.ts';
+import { createTerms, hashTerms } from '../../../core/engine/approvals/terms.ts';
 import { getOperationConfig, SELF_TEST_USER } from '../../../core/engine/self-test.ts';
-import { createTerms, hashTerms } from '../../../core/engine/terms.ts';
 import { createSelfTestPlan } from '../../../core/features/self-test/self-test.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { hashText } from '../../base/digest.ts';

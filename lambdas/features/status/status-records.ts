@@ -1,7 +1,7 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { RECENT_OPERATION_COUNT } from '../../../core/engine/ledger/operation-index.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { RECENT_OPERATION_COUNT } from '../../../core/engine/operation-index.ts';
 import type { VerdictRecords } from '../../../core/engine/verdict/verdict.ts';
 import { isPassedDrill } from '../../../core/features/reminders/open-issues.ts';
 import type { StatusLedgerRecords } from '../../../core/features/status/ledger-records.ts';

@@ -1,10 +1,10 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { groupBy } from '../../../core/base/group-by.ts';
 import { findKindTraits } from '../../../core/base/kinds.ts';
-import { formatArmedHold } from '../../../core/engine/armed.ts';
+import { formatArmedHold } from '../../../core/engine/approvals/armed.ts';
 import { type Message, quoteText } from '../../../core/engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
-import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
+import { type LedgerEvent, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ArmedDecision } from '../../../core/features/armed/decide.ts';
 import {

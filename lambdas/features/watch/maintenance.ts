@@ -1,6 +1,6 @@
-import { toEvents } from '../../../core/engine/ledger.ts';
-import { findActiveMute } from '../../../core/engine/mute.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { listActiveLocks } from '../../../core/engine/person-locks.ts';
+import { findActiveMute } from '../../../core/engine/watch/mute.ts';
 import { type Maintenance, mayNeededRegionBeLost } from '../../../core/features/watch/muted-outage.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { logError } from '../../base/log.ts';

@@ -3,7 +3,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { groupBy } from '../../../core/base/group-by.ts';
 import { listApprovers } from '../../../core/base/people.ts';
 import { type Message, quoteText, stripBold } from '../../../core/engine/format/block-kit.ts';
-import type { LedgerEvent } from '../../../core/engine/ledger.ts';
+import type { LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
 import {
   type AlertRef,
   findAlertToJoin,

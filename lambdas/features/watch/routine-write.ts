@@ -1,8 +1,12 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { findIntendedRegion } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { decideRoutineWrite, findEarlyWriteTarget, isRoutineWriteDue } from '../../../core/engine/routine-write.ts';
-import { mayHaveTwoWriters } from '../../../core/engine/test-write.ts';
+import {
+  decideRoutineWrite,
+  findEarlyWriteTarget,
+  isRoutineWriteDue,
+} from '../../../core/engine/watch/routine-write.ts';
+import { mayHaveTwoWriters } from '../../../core/engine/watch/test-write.ts';
 import { isRegionLost, type Placement } from '../../../core/plan/placement/placement.ts';
 import { tryCall } from '../../base/errors.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';

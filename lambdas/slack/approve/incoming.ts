@@ -1,5 +1,5 @@
-import type { VoteRequest } from '../../../core/engine/approvals.ts';
-import type { VoteChoice } from '../../../core/engine/ledger.ts';
+import type { VoteRequest } from '../../../core/engine/approvals/approvals.ts';
+import type { VoteChoice } from '../../../core/engine/ledger/ledger.ts';
 import { CONFIRMATION_FIELDS } from '../../../core/plan/approval.ts';
 import { CONFIRM_MODAL, isVoteModal, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import type { ActionPayload, SubmissionPayload } from '../slack-payloads.ts';

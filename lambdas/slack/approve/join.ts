@@ -1,9 +1,9 @@
 import { findIdentity } from '../../../core/base/people.ts';
+import { getApprovalTarget, isAboutToAsk } from '../../../core/engine/approvals/same-request.ts';
 import type { ModalView } from '../../../core/engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getApprovalTarget, isAboutToAsk } from '../../../core/engine/same-request.ts';
 import {
   formatJoinNote,
   formatRequestState,

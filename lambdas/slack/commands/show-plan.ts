@@ -1,8 +1,8 @@
 import type { OperationKind } from '../../../core/base/kinds.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { isSameRequest } from '../../../core/engine/approvals/same-request.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
-import type { LedgerRecord } from '../../../core/engine/ledger.ts';
-import { isSameRequest } from '../../../core/engine/same-request.ts';
+import type { LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
 import { getRepeatCommandParts } from '../../../core/plan/live-drill.ts';
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';

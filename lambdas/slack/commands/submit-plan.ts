@@ -1,10 +1,10 @@
 import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
-import { STAY_CHOICE } from '../../../core/engine/drafts.ts';
+import { STAY_CHOICE } from '../../../core/engine/approvals/drafts.ts';
+import { withPendingPlan } from '../../../core/engine/approvals/rounds.ts';
+import { isOvertakenBy } from '../../../core/engine/approvals/same-request.ts';
 import { formatMethodClause } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { withPendingPlan } from '../../../core/engine/rounds.ts';
-import { isOvertakenBy } from '../../../core/engine/same-request.ts';
 import type { CommandSpec } from '../../../core/slack/commands.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';

@@ -1,7 +1,7 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { listEligibleApprovers } from '../../../core/engine/approvals.ts';
+import { listEligibleApprovers } from '../../../core/engine/approvals/approvals.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
-import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
+import type { EventData, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { listPausedSteps, listPendingApprovers } from '../../../core/slack/messages/state.ts';

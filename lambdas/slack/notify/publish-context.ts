@@ -1,7 +1,7 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Block, Message } from '../../../core/engine/format/block-kit.ts';
-import type { GroupRequest } from '../../../core/engine/group-request.ts';
-import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
+import type { GroupRequest } from '../../../core/engine/groups/group-request.ts';
+import type { EventData, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import type { Ledger } from '../../engine/ledger.ts';

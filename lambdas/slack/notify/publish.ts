@@ -2,7 +2,7 @@ import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { hasReport } from '../../../core/engine/has-report.ts';
-import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
+import { type LedgerRecord, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';

@@ -1,4 +1,4 @@
-import type { LedgerRecord } from '../../../core/engine/ledger.ts';
+import type { LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
 import { renderClosedPauseReply } from '../../../core/slack/messages/pause-reply.ts';
 import { renderRoundReply } from '../../../core/slack/messages/question.ts';
 import { logError } from '../../base/log.ts';

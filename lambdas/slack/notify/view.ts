@@ -1,4 +1,4 @@
-import type { EventData, LedgerEvent, LedgerRecord } from '../../../core/engine/ledger.ts';
+import type { EventData, LedgerEvent, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 

@@ -1,6 +1,6 @@
 import { isRebuildOnly } from '../../../core/data/rebuild.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';

@@ -5,7 +5,7 @@ import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
 import { isRebuildOnly, isStandbyRebuild } from '../../../core/data/rebuild.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
-import type { Note } from '../../../core/engine/notes.ts';
+import type { Note } from '../../../core/engine/runner/notes.ts';
 import { getReplicationLag } from '../../../core/plan/loss.ts';
 import { awaitSync as definition } from '../../../core/steps/await-sync/definition.ts';
 import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';

@@ -1,8 +1,8 @@
 import { formatNamesById } from '../../../core/base/people.ts';
-import type { EventData } from '../../../core/engine/ledger.ts';
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
+import type { EventData } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { planRollback } from '../../../core/engine/undo.ts';
 import { findWithheldRollback } from '../../../core/engine/withheld.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';

@@ -1,6 +1,6 @@
-import { hasQuorum } from '../../../core/engine/gate.ts';
-import type { EventData } from '../../../core/engine/ledger.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import type { EventData } from '../../../core/engine/ledger/ledger.ts';
+import { hasQuorum } from '../../../core/engine/runner/gate.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { SELF_TEST_TIMEOUT_S } from '../../../core/engine/self-test.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { endOperation, requireOperation } from '../../engine/runner/step-events.ts';

@@ -1,6 +1,6 @@
 import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { getStepData } from '../../../core/engine/step-data.ts';
+import { getStepData } from '../../../core/engine/runner/step-data.ts';
 import {
   earlyTraffic as definition,
   type EarlyTrafficData,

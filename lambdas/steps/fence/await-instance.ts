@@ -1,6 +1,6 @@
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 
 /** Effectively unlimited, because `promote-database` has its own limit for the instance and then asks people. */

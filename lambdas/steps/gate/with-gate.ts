@@ -1,6 +1,6 @@
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
-import type { Note } from '../../../core/engine/notes.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import type { Note } from '../../../core/engine/runner/notes.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { findGateClosedAt, isBeforeGate, isTargetCold, listNoticedSteps } from '../../../core/steps/diagnosis/gate.ts';
 import { isTargetComplete, shouldAwaitCapacity, toNoticedMove } from '../../../core/steps/preflight/gate-assessment.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';

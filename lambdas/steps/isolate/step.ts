@@ -1,7 +1,7 @@
 import type { Experiment } from '@aws-sdk/client-fis';
 import type { Result } from '../../../core/base/result.ts';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
-import type { Note } from '../../../core/engine/notes.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { Note } from '../../../core/engine/runner/notes.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { formatClosedName } from '../../../core/plan/health/closed.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';

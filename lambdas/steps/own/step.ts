@@ -1,6 +1,6 @@
 import type { OwnStepConfig, OwnStepPoint } from '../../../core/base/config/own-steps.ts';
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { buildOwnStepEvent, findOwnStep } from '../../../core/plan/own-steps.ts';
 import type { OwnStepDefinition } from '../../../core/steps/own/definition.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';

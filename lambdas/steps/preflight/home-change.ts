@@ -1,4 +1,4 @@
-import { isApprovedByMuster } from '../../../core/engine/armed.ts';
+import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';
 import { carryOverFindings, describeRecovery, isRecoveryNews } from '../../../core/plan/assessment/recovery.ts';
 import { judgeUsers } from '../../../core/plan/assessment/watch-findings.ts';

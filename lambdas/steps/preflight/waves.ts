@@ -1,6 +1,6 @@
-import { hasTargetServedUsers, listEarlierWaveApplications } from '../../../core/engine/groups.ts';
+import { hasTargetServedUsers, listEarlierWaveApplications } from '../../../core/engine/groups/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepResult } from '../../../core/engine/protocol.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
 import { decideWave, listUnverifiedApplications } from '../../../core/steps/preflight/waves.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';

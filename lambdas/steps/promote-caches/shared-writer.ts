@@ -1,5 +1,5 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { isAwaitingWave } from '../../../core/engine/groups.ts';
+import { isAwaitingWave } from '../../../core/engine/groups/groups.ts';
 import { findIntentHolder } from '../../../core/engine/intent.ts';
 import { findApprovedRound, type Operation } from '../../../core/engine/operation.ts';
 import { listResourceNeighbours } from '../../../core/plan/neighbours.ts';

@@ -1,6 +1,6 @@
 import { decideFence, type FenceAction } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, type FenceState, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
-import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
+import { getLastDecisionTime } from '../../../core/engine/runner/waiting.ts';
 import { findFenceGap } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';

@@ -8,8 +8,8 @@ import {
   isInstanceStarting,
 } from '../../../core/data/added-instance.ts';
 import { formatInstanceSummary, isInstanceServing } from '../../../core/data/database-state.ts';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
-import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import { getLastDecisionTime } from '../../../core/engine/runner/waiting.ts';
 import type { AwsCallFailure } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { Decision, RefusalHandling, StepContext } from '../../engine/runner/step.ts';

@@ -1,8 +1,8 @@
-import { getApprovalRule } from '../../../core/engine/approvals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
-import { getApprovedApp } from '../../../core/engine/terms.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../engine/page.ts';

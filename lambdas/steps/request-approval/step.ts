@@ -1,9 +1,9 @@
-import { createVotingContext, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
-import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
-import { readDraft } from '../../../core/engine/drafts.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { createVotingContext, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
+import { MUSTER_IDENTITY } from '../../../core/engine/approvals/armed.ts';
+import { readDraft } from '../../../core/engine/approvals/drafts.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { wakeExecution } from '../../aws/executions.ts';
 import { loadOperation } from '../../engine/ledger.ts';

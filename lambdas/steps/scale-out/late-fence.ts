@@ -1,6 +1,6 @@
 import { decideFence, type FenceAction, type FenceDecision } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import type { ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import { areWorkersLeftBehind } from '../../../core/steps/scale-out/skipped.ts';

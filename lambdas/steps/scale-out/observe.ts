@@ -2,7 +2,7 @@ import { isServiceUp } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { shortenKeepingCause } from '../../../core/base/shorten.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';

@@ -2,7 +2,7 @@ import { planServiceStop } from '../../../core/aws/capacity.ts';
 import type { PendingChange } from '../../../core/aws/changes.ts';
 import { formatCountNouns, getComputeRules } from '../../../core/compute/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { wasStopRequested } from '../../../core/steps/fence/verdict.ts';
 import {
   isTargetRestarted,

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../core/engine/format/text.ts';
-import { MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
+import { MAX_OUTAGE_S } from '../../../core/engine/runner/outage-limit.ts';
 import { readDeregistrationDelay_s } from '../../aws/targets.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';

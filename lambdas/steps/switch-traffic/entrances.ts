@@ -1,6 +1,6 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import { type EntranceApp, listEntranceApps } from '../../../core/base/config/entrances.ts';
-import { getLastDecisionTime, secondsSince } from '../../../core/engine/waiting.ts';
+import { getLastDecisionTime, secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import type { TrafficData } from '../../../core/steps/switch-traffic/definition.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';

@@ -1,7 +1,7 @@
 import { findFenceHolder, isFenceLifted } from '../../../core/engine/intent.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { unfence as definition } from '../../../core/steps/unfence/definition.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { PollDependencies } from '../../engine/runner/dependencies.ts';

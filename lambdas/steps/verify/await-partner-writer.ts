@@ -1,5 +1,5 @@
 import { isWriterMove } from '../../../core/data/kinds.ts';
-import { isLeaving } from '../../../core/engine/partners.ts';
+import { isLeaving } from '../../../core/engine/groups/partners.ts';
 import { tryCall } from '../../base/errors.ts';
 import { loadPartners } from '../../engine/partners.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { getStepData } from '../../../core/engine/step-data.ts';
+import { getStepData } from '../../../core/engine/runner/step-data.ts';
 import { formatClosedName, hasFront } from '../../../core/plan/health/closed.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import { resolveFirstAddress } from '../../aws/web.ts';

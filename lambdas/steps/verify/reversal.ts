@@ -1,8 +1,8 @@
 import { findTool, formatStopAdvice } from '../../../core/base/controllers.ts';
 import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { getStepData } from '../../../core/engine/runner/step-data.ts';
 import { listControllers } from '../../../core/engine/set-back.ts';
-import { getStepData } from '../../../core/engine/step-data.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import type { GoalObservation } from '../goal-state.ts';
 

@@ -1,6 +1,6 @@
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 
 export type CheckDepth = 'brief' | 'full';
 

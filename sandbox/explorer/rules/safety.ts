@@ -4,7 +4,7 @@ import { getSide, type Side } from '../../../core/base/side.ts';
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
 import { canTargetWriteToOldDatabase } from '../../../core/plan/switches.ts';

@@ -1,5 +1,5 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
-import { isArmedRequest } from '../../../core/engine/armed.ts';
+import { isArmedRequest } from '../../../core/engine/approvals/armed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { breakPath } from '../../watch/losses.ts';
 import { failCalls } from '../../world/api-faults.ts';

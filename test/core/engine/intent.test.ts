@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { getApprovalRule } from '../../../core/engine/approvals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
 import { findFenceLiftByWriter, hasTrafficPropagated } from '../../../core/engine/fence/lift.ts';
 import {
   findDecidingOperation,
@@ -14,7 +14,7 @@ import {
   isMoveUnderWay,
 } from '../../../core/engine/intent.ts';
 import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { findApprovalInvalidation, getTypedConfirmation } from '../../../core/plan/approval.ts';
 import type { PlanResult } from '../../../core/plan/plan.ts';
 import { planUnfence } from '../../../core/plan/unfence.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NewEvent, PersonLock } from '../../../core/engine/ledger.ts';
+import type { NewEvent, PersonLock } from '../../../core/engine/ledger/ledger.ts';
 import { findLockToRemove } from '../../../core/engine/person-locks.ts';
 import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { locked, set } from '../locks.ts';

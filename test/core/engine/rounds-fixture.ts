@@ -1,4 +1,4 @@
-import type { EventData } from '../../../core/engine/ledger.ts';
+import type { EventData } from '../../../core/engine/ledger/ledger.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { digest, later, NONCE, planned, timed } from '../fixture.ts';
 

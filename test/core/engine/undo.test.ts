@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Change, OwnStepEvent } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import {
   type DesiredSetting,
   fillMissingValues,

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { createTerms, hashTerms } from '../../../core/engine/terms.ts';
+import { createTerms, hashTerms } from '../../../core/engine/approvals/terms.ts';
 import { HELPERS_BASH } from '../../../core/features/runbook/bash/helpers.ts';
 import { renderOwnStepsBash } from '../../../core/features/runbook/own-steps.ts';
 import { describeSteps } from '../../../core/operations/describe.ts';

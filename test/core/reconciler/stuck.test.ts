@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { findStuckReason } from '../../../core/reconciler/stuck.ts';
 import { fold, later, opening, planned, timed, vote } from '../fixture.ts';
 import { naming } from '../naming.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Note } from '../../../core/engine/notes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import type { Note } from '../../../core/engine/runner/notes.ts';
 import { decidePartnerWait, mayWaitForPartners } from '../../../core/steps/partner-meeting.ts';
 import { approvedOperation, config, later, planned, STANDBY, timed } from '../fixture.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createStreamNames, type Stream } from '../../../core/base/streams.ts';
-import { createNextEvent } from '../../../core/engine/chain.ts';
-import type { LedgerEvent, NewEvent } from '../../../core/engine/ledger.ts';
+import { createNextEvent } from '../../../core/engine/ledger/chain.ts';
+import type { LedgerEvent, NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { foldUnlessUnchanged } from '../../../lambdas/engine/fold-cache.ts';
 import { FAILOVER } from '../../core/acts.ts';

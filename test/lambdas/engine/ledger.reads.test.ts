@@ -3,7 +3,7 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { KMSClient } from '@aws-sdk/client-kms';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { formatNote } from '../../../core/engine/format/notes.ts';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { createLedger, type Ledger, loadOperation } from '../../../lambdas/engine/ledger.ts';
 import type { StreamCache } from '../../../lambdas/engine/stream-cache.ts';
 import { createDynamoDb, type DynamoDb } from '../../../simulator/aws/services/dynamodb.ts';

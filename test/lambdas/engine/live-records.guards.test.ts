@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { EVENT_VERSION, type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
-import { listLiveSeqs } from '../../../core/engine/live-events.ts';
+import { EVENT_VERSION, type NewEvent, toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { listLiveSeqs } from '../../../core/engine/ledger/live-events.ts';
 import { createLedger } from '../../../lambdas/engine/ledger.ts';
 import { readLiveRecords } from '../../../lambdas/engine/live-records.ts';
 import { chain, ID, later, timed } from '../../core/fixture.ts';

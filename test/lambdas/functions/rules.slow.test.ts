@@ -12,8 +12,8 @@ import { RulesWorld } from './rules/world.ts';
 
 /** What a planted defect makes of the rules; nothing, but for the tests at the end of this file. */
 const planted = vi.hoisted(() => ({ by: {} as Planted }));
-vi.mock('../../../core/engine/approvals.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/approvals.ts')>();
+vi.mock('../../../core/engine/approvals/approvals.ts', async (load) => {
+  const real = await load<typeof import('../../../core/engine/approvals/approvals.ts')>();
   return {
     ...real,
     evaluateVote: (...all: Parameters<typeof real.evaluateVote>) =>
@@ -28,14 +28,14 @@ vi.mock('../../../core/plan/targets.ts', async (load) => {
     (planted.by.targetsOf?.(CONFIG) ?? real.applyPlanToApp)(...all);
   return { ...real, applyPlanToApp: targetsOf };
 });
-vi.mock('../../../core/engine/freshness.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/freshness.ts')>();
+vi.mock('../../../core/engine/approvals/freshness.ts', async (load) => {
+  const real = await load<typeof import('../../../core/engine/approvals/freshness.ts')>();
   const tooOld = (...all: Parameters<typeof real.findStaleApprovalReason>) =>
     (planted.by.tooOld?.(real.findStaleApprovalReason) ?? real.findStaleApprovalReason)(...all);
   return { ...real, findStaleApprovalReason: tooOld };
 });
-vi.mock('../../../core/engine/abort.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/abort.ts')>();
+vi.mock('../../../core/engine/runner/abort.ts', async (load) => {
+  const real = await load<typeof import('../../../core/engine/runner/abort.ts')>();
   const foldAbort = (...all: Parameters<typeof real.foldAbort>) =>
     (planted.by.foldAbort?.(real.foldAbort) ?? real.foldAbort)(...all);
   return { ...real, foldAbort };

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals.ts';
-import type { EventData } from '../../../core/engine/ledger.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/approvals.ts';
+import { createTerms } from '../../../core/engine/approvals/terms.ts';
+import type { EventData } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
-import { createTerms } from '../../../core/engine/terms.ts';
 import type { InboundRequest } from '../../../core/slack/inbound.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
 import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { PlannedInstance } from '../../../core/data/added-instance.ts';
-import type { Note } from '../../../core/engine/notes.ts';
+import type { Note } from '../../../core/engine/runner/notes.ts';
 import { addInstanceAfterMove } from '../../../lambdas/reconciler/added-instance.ts';
 import { createGuard, type Guard } from '../../../lambdas/steps/guard.ts';
 import { ID, STANDBY, timed } from '../../core/fixture.ts';

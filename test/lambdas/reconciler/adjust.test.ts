@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { restoreHome, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
 import { PUT_FLAG, resource, setCapacity } from '../../core/acts.ts';

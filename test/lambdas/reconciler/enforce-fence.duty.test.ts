@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { EventType } from '../../../core/engine/ledger.ts';
+import type { EventType } from '../../../core/engine/ledger/ledger.ts';
 import { enforceFence } from '../../../lambdas/reconciler/enforce-fence.ts';
 import { HOME, HOME_CLUSTER, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
 import { AT_HOME, AWAY, type Where, withWorkers } from '../../core/placed.ts';

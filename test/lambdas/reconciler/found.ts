@@ -1,5 +1,5 @@
 import type { Stream } from '../../../core/base/streams.ts';
-import type { EventType, NewEvent } from '../../../core/engine/ledger.ts';
+import type { EventType, NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import {
   type ApplicationHistory,
   loadRecentOperations,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { loadOperation } from '../../../lambdas/engine/ledger.ts';
 import type { MinutelyRunDependencies } from '../../../lambdas/engine/recent-operations.ts';

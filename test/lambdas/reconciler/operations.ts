@@ -1,5 +1,5 @@
 import type { FailedAdjustment } from '../../../core/aws/changes.ts';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { FAILOVER, resource, setCapacity } from '../../core/acts.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { listPageFailureLines } from '../../../core/slack/messages/page-failure.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { pageWaitingMove } from '../../../lambdas/reconciler/page-waiting-move.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { describeGuardRefusal, findWorkersToStop } from '../../../core/reconciler/divergence.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';

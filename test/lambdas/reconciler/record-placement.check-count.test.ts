@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import { chooseCheckCount } from '../../../lambdas/reconciler/record-placement.ts';
 import { HOME, later, timed } from '../../core/fixture.ts';

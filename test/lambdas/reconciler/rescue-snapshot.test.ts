@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { preserveRescueSnapshot } from '../../../lambdas/reconciler/rescue-snapshot.ts';
 import { HOME, STANDBY, timed } from '../../core/fixture.ts';

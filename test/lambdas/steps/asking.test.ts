@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { EventType, NewEvent } from '../../../core/engine/ledger.ts';
-import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import type { EventType, NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
 import type { PagingDependencies } from '../../../lambdas/engine/page.ts';

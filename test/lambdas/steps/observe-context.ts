@@ -1,5 +1,5 @@
-import type { NewEvent } from '../../../core/engine/ledger.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { ID, later } from '../../core/fixture.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { getStall_s } from '../../../core/engine/stall.ts';
+import { getStall_s } from '../../../core/engine/runner/stall.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import type { PlanWithFacts } from '../../../core/plan/plan.ts';
 import { isOpenForUsers, shouldFenceSpareUsers } from '../../../core/steps/fence/stranded-users.ts';

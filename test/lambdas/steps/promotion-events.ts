@@ -1,5 +1,5 @@
 import type { Act } from '../../../core/aws/acts.ts';
-import type { Note } from '../../../core/engine/notes.ts';
+import type { Note } from '../../../core/engine/runner/notes.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { approvedOperation, config, later, shop, termsWith, timed } from '../../core/fixture.ts';

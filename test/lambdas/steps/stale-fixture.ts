@@ -1,7 +1,7 @@
 import type { SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import type { DatabaseDeletion, Rebuild } from '../../../core/data/rebuild.ts';
 import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import type { ClusterDetails } from '../../../lambdas/data/database-client.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';

@@ -1,4 +1,4 @@
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { HOME, timed } from '../../core/fixture.ts';
 
 export const started = (step: StepId, seconds: number) =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { toEvents } from '../../../core/engine/ledger.ts';
-import { listRecordedPlacements } from '../../../core/engine/placement-history.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { listRecordedPlacements } from '../../../core/engine/watch/placement-history.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 

@@ -65,7 +65,7 @@ test('approvers are paged 3 and 7 minutes after an unanswered request', async ()
   expect(pages).toHaveLength(after.length);
   for (const [index, [round, due]] of after.entries()) {
     const late = minutes(round.askedAt, pages[index] ?? 0) - due;
-    // Two tokens of 30 s may pass before the ledger is read (core/engine/waiting.ts), and then some calls.
+    // Two tokens of 30 s may pass before the ledger is read (core/engine/runner/waiting.ts), and then some calls.
     expect(late).toBeGreaterThanOrEqual(0);
     expect(late).toBeLessThan(1.2);
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EventData } from '../../../core/engine/ledger.ts';
+import type { EventData } from '../../../core/engine/ledger/ledger.ts';
 import { forgeEvent, forgeVote } from '../../../sandbox/rehearsal/scenarios/people.ts';
 import { FAULTS } from '../engine/passing-faults.ts';
 import { buildShape } from '../stories/shape.ts';

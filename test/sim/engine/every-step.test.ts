@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { STEP_DEFINITIONS } from '../../../core/operations/registry.ts';
 import { formatPlainSummary } from '../../../core/slack/messages/root.ts';
 import { CHEN, confirmRetry, press, runningOperation, STANDBY, watchFor } from '../../../sandbox/rehearsal/actions.ts';

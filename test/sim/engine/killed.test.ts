@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { describeChainFault } from '../../../core/engine/stored.ts';
+import { describeChainFault } from '../../../core/engine/ledger/stored.ts';
 import { BO, DEE, HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { insistOnApproving, insistOnAsking, untilOver } from '../insist.ts';
@@ -179,7 +179,7 @@ describe('ledger writes whose response is lost', () => {
   });
 });
 
-/** A step that waits says so every 30 s at most (core/engine/pace.ts); what is written once more comes sooner. */
+/** A step that waits says so every 30 s at most (core/engine/runner/pace.ts); what is written once more comes sooner. */
 const SOONER_MS = 25_000;
 
 /** What a stream says twice: the same event but for its id, time and number. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { LedgerEvent } from '../../../core/engine/ledger.ts';
-import { describeChainFault } from '../../../core/engine/stored.ts';
+import type { LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
+import { describeChainFault } from '../../../core/engine/ledger/stored.ts';
 import { ANA, approve, askForPromote, BO, CHEN, HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { stopExecution } from '../../../sandbox/rehearsal/scenarios/reconciler.ts';

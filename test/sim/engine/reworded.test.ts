@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { RehearsalResult } from '../../../sandbox/rehearsal/result.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 import { buildLambdas } from '../../../scripts/build.ts';
@@ -19,7 +19,7 @@ const rewording: Plugin = {
     onLoad({ filter: /[\\/]core[\\/]engine[\\/]chain\.ts$/ }, async ({ path }) => {
       const source = await readFile(path, 'utf8');
       const contents = source.replace('export function createNextEvent(', 'function worded(');
-      if (contents === source) throw new Error('core/engine/chain.ts has no function createNextEvent');
+      if (contents === source) throw new Error('core/engine/ledger/chain.ts has no function createNextEvent');
       const ours = `
         import { reworded } from '../../test/sim/reworded.ts';
         export const createNextEvent: typeof worded = (stream, last, event, id, at) =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isApprovedByMuster } from '../../../core/engine/armed.ts';
+import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
 import { breakWriteUrl } from '../../../sandbox/explorer/write-faults.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

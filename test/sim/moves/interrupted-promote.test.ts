@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { readTruth } from '../../../sandbox/explorer/truth.ts';
 import {
   ANA,

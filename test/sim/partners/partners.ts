@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
+import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { findPartnerWait } from '../../../core/engine/partner-wait.ts';
 import { readTruth } from '../../../sandbox/explorer/truth.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadWithDirectTransport } from '../../../cli/explore-pool.ts';
-import { toEvents } from '../../../core/engine/ledger.ts';
+import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { followDetach } from '../../../sandbox/explorer/people.ts';
 import { buildSeedChanges, prepareWorld } from '../../../sandbox/explorer/settings.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { loadConfigFile } from '../../../infra/config-file.ts';
 import { failApplication } from '../../../sandbox/explorer/faults.ts';
 import { buildConfig } from '../../../sandbox/explorer/settings.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { KIND_TRAITS, OPERATION_KINDS, type OperationKind } from '../../../core/base/kinds.ts';
 import type { Side } from '../../../core/base/side.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepId } from '../../../core/engine/steps.ts';
+import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { watchFor } from '../../../sandbox/rehearsal/actions.ts';
 import type { RehearsedKind } from '../../../sandbox/rehearsal/scenario.ts';
 import { lastOf } from '../../../sandbox/rehearsal/scenarios/failback.ts';

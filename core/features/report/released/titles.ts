@@ -1,6 +1,6 @@
 import { getMoveRules } from '../../../data/kinds.ts';
-import { getStepRules, type StepId } from '../../../engine/steps.ts';
-import type { HasTerms } from '../../../engine/terms.ts';
+import type { HasTerms } from '../../../engine/approvals/terms.ts';
+import { getStepRules, type StepId } from '../../../engine/runner/steps.ts';
 import { getRunMode } from '../../../plan/live-drill.ts';
 import { findOwnStep } from '../../../plan/own-steps.ts';
 import { isMove, type Plan } from '../../../plan/plan.ts';

@@ -5,7 +5,7 @@ import {
   findFenceLiftByWriter,
   hasTrafficPropagated,
 } from '../../../../core/engine/fence/lift.ts';
-import type { Note } from '../../../../core/engine/notes.ts';
+import type { Note } from '../../../../core/engine/runner/notes.ts';
 import { at_ms, lost, operationWith } from '../../../lambdas/reconciler/operations.ts';
 import { acted } from '../../../lambdas/steps/fixture.ts';
 import { PUT_FLAG } from '../../acts.ts';

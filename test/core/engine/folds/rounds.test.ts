@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StepId } from '../../../../core/engine/steps.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { fold, later, NONCE, opening, timed, vote } from '../../fixture.ts';
 import { ask, decide, FACTS, failPage, PLAN, PLAN_HASH, page, type Timed } from '../rounds-fixture.ts';
 

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import { canRunUnattended, findArmedVote, getVetoWindowEnd, MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
-import type { RecordedPlacement } from '../../../../core/engine/placement-history.ts';
+import {
+  canRunUnattended,
+  findArmedVote,
+  getVetoWindowEnd,
+  MUSTER_IDENTITY,
+} from '../../../../core/engine/approvals/armed.ts';
+import type { RecordedPlacement } from '../../../../core/engine/watch/placement-history.ts';
 import {
   type ArmedFacts,
   createArmedHold,

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../../core/aws/record-sets.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { findConfigWarnings } from '../../../../core/config/warnings.ts';
-import { createVotingContext, evaluateQuorum } from '../../../../core/engine/approvals.ts';
-import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
-import { hasQuorum } from '../../../../core/engine/gate.ts';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import { createVotingContext, evaluateQuorum } from '../../../../core/engine/approvals/approvals.ts';
+import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import type { RecordedPlacement } from '../../../../core/engine/placement-history.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import { hasQuorum } from '../../../../core/engine/runner/gate.ts';
+import type { RecordedPlacement } from '../../../../core/engine/watch/placement-history.ts';
 import {
   type ArmedFacts,
   decideArmedPromote,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { withInstalledManual } from '../../../../core/base/manual-path.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import type { StepId } from '../../../../core/engine/steps.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { renderDetailsModal } from '../../../../core/features/details/details-modal.ts';
 import { parseCommand } from '../../../../core/slack/commands.ts';
 import { formatHelp } from '../../../../core/slack/help.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { deriveDrillFindings } from '../../../../core/features/findings/drill-findings.ts';
 import {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { findGroupName } from '../../../../core/config/groups.ts';
-import type { GroupRequest } from '../../../../core/engine/group-request.ts';
-import { isGroupRound } from '../../../../core/engine/groups.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import type { GroupRequest } from '../../../../core/engine/groups/group-request.ts';
+import { isGroupRound } from '../../../../core/engine/groups/groups.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../../core/features/groups/group-message.ts';
 import { renderGroupModal } from '../../../../core/features/groups/group-modals.ts';
 import { findLeftOutReason, formatGroupSummary } from '../../../../core/features/groups/lines.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { listIdentities } from '../../../../core/base/people.ts';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { replaceSlackDatesWithUtc } from '../../../../core/engine/format/text.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { createNextPlacementRecord } from '../../../../core/engine/placement-history.ts';
 import { EMPTY_READINESS, type Readiness } from '../../../../core/engine/readiness.ts';
+import { createNextPlacementRecord } from '../../../../core/engine/watch/placement-history.ts';
 import { listFailbackEntries } from '../../../../core/features/groups/failback-list.ts';
 import { renderHomeView } from '../../../../core/features/home-tab/home-view.ts';
 import { type ApplicationOverview, buildOverview } from '../../../../core/features/home-tab/overview.ts';

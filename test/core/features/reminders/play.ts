@@ -1,7 +1,7 @@
 import { addDays, type Day, isInQuietHours, toLocalTime } from '../../../../core/base/calendar.ts';
 import type { Config } from '../../../../core/base/config/schema.ts';
-import { createNextEvent } from '../../../../core/engine/chain.ts';
-import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import { createNextEvent } from '../../../../core/engine/ledger/chain.ts';
+import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { PassedDrill } from '../../../../core/features/reminders/due.ts';
 import { foldReminders } from '../../../../core/features/reminders/fold.ts';
 import {

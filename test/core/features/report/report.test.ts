@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { toCanonicalJson } from '../../../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { formatDuration } from '../../../../core/base/units.ts';
-import { EVENT_VERSION } from '../../../../core/engine/ledger.ts';
+import { EVENT_VERSION } from '../../../../core/engine/ledger/ledger.ts';
 import type { OperationReport } from '../../../../core/features/report/content.ts';
 import type { PastRunMetrics } from '../../../../core/features/report/criteria.ts';
 import { renderReportHtml } from '../../../../core/features/report/html.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import type { EventData, EventType, LedgerEvent } from '../../../../core/engine/ledger.ts';
+import type { EventData, EventType, LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
 import type { DetailedObservation } from '../../../../core/features/status/application.ts';
 import type { StatusLedgerRecords } from '../../../../core/features/status/ledger-records.ts';

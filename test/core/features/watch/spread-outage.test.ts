@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LedgerEvent } from '../../../../core/engine/ledger.ts';
+import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { findOutageSpreadToAllUsers } from '../../../../core/features/watch/spread-outage.ts';
 import { later, shop } from '../../fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';

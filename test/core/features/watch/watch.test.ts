@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { LedgerEvent } from '../../../../core/engine/ledger.ts';
-import { createNextPlacementRecord, type RecordedPlacement } from '../../../../core/engine/placement-history.ts';
+import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
+import { createNextPlacementRecord, type RecordedPlacement } from '../../../../core/engine/watch/placement-history.ts';
 import { parseAlerts } from '../../../../core/features/watch/alerts.ts';
 import {
   AVAILABILITIES,

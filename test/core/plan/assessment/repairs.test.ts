@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import { isDatabaseDown, isLastingFailure } from '../../../../core/data/database-state.ts';
-import { isTestWriteSafe } from '../../../../core/engine/test-write.ts';
+import { isTestWriteSafe } from '../../../../core/engine/watch/test-write.ts';
 import { evaluateAvailability } from '../../../../core/features/watch/availability.ts';
 import { describeRepairs } from '../../../../core/plan/assessment/repairs.ts';
 import { findOldWriterUse } from '../../../../core/plan/placement/old-writer.ts';

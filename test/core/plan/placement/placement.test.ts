@@ -5,7 +5,7 @@ import {
   isPlacementCurrent,
   type RecordedPlacement,
   shouldRecordPlacement,
-} from '../../../../core/engine/placement-history.ts';
+} from '../../../../core/engine/watch/placement-history.ts';
 import { CLOSED_CODE } from '../../../../core/plan/health/closed.ts';
 import { isRegionLost } from '../../../../core/plan/placement/placement.ts';
 import { formatWriteNote, summarizeUsers } from '../../../../core/plan/placement/users.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EventData, LedgerEvent, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { EventData, LedgerEvent, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { listFollowUps } from '../../../../core/operations/follow-ups.ts';
 import { formatFollowUp } from '../../../../core/slack/messages/follow-ups.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Note } from '../../../../core/engine/notes.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import type { StepId } from '../../../../core/engine/steps.ts';
+import type { Note } from '../../../../core/engine/runner/notes.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { formatActionHint, formatGroupEndLines } from '../../../../core/features/groups/end-lines.ts';
 import { NOTHING_NEEDED_TEXT } from '../../../../core/slack/messages/left-to-do.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';

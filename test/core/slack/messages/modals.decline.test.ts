@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { getDeclineEffect } from '../../../../core/engine/approvals/rounds.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { getDeclineEffect } from '../../../../core/engine/rounds.ts';
 import { renderReasonModal } from '../../../../core/slack/messages/modals.ts';
 import { ended } from '../../../lambdas/steps/fixture.ts';
 import { FAILOVER, setCapacity } from '../../acts.ts';

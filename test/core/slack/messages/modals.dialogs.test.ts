@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { checkSingleApprover } from '../../../../cli/doctor/doctor.ts';
 import { refuse } from '../../../../core/base/refusals.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../../core/engine/format/text.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
 import { describeSteps } from '../../../../core/operations/describe.ts';
 import { formatSourceRegionDependencies } from '../../../../core/plan/assessment/needs.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';

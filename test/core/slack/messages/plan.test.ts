@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { refuse } from '../../../../core/base/refusals.ts';
 import { err, ok } from '../../../../core/base/result.ts';
-import type { PlanChoice } from '../../../../core/engine/ledger.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import type { PlanChoice } from '../../../../core/engine/ledger/ledger.ts';
 import { buildPlanData } from '../../../../core/features/status/plan.ts';
 import { formatPlanPreview, formatPlanRefusal } from '../../../../core/slack/messages/plan.ts';
 import { choicesOf, config, type Scene } from '../../messages-world.ts';

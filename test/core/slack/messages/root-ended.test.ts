@@ -3,7 +3,7 @@ import type { FailedAdjustment } from '../../../../core/aws/changes.ts';
 import { createFailedCheck, type DrillStepCheck } from '../../../../core/base/check-results.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import type { StepId } from '../../../../core/engine/steps.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { toLedgerExportLine } from '../../../../core/features/report/export.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { formatNextActionAdvice } from '../../../../core/slack/messages/next-command.ts';

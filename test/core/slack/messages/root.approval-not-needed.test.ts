@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { createVotingContext, evaluateVote } from '../../../../core/engine/approvals.ts';
-import { evaluateGate } from '../../../../core/engine/gate.ts';
+import { createVotingContext, evaluateVote } from '../../../../core/engine/approvals/approvals.ts';
 import { getCurrentRound } from '../../../../core/engine/operation.ts';
+import { evaluateGate } from '../../../../core/engine/runner/gate.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { buttonsOf } from '../../messages-text.ts';

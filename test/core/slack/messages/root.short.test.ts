@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../../core/data/aurora-global/moves.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';

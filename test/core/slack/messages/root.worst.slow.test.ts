@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import { known } from '../../../../core/base/observed.ts';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import type { Message as Rendered } from '../../../../core/engine/format/block-kit.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import type { StepId } from '../../../../core/engine/steps.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { renderGroupMessage } from '../../../../core/features/groups/group-message.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { FenceState } from '../../../../core/engine/fence/observation.ts';
-import type { Note } from '../../../../core/engine/notes.ts';
+import type { Note } from '../../../../core/engine/runner/notes.ts';
 import {
   findFencedTimeBeforeUnreachable,
   findFenceGap,

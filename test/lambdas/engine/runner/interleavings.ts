@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createStreamNames, type Stream, type StreamKind } from '../../../../core/base/streams.ts';
-import { createNextEvent, serializeEvent } from '../../../../core/engine/chain.ts';
-import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../../../core/engine/ledger/chain.ts';
+import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { Ledger } from '../../../../lambdas/engine/ledger.ts';
 
 /**

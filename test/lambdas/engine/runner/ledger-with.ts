@@ -1,5 +1,5 @@
 import { createStreamNames } from '../../../../core/base/streams.ts';
-import type { EventType, LedgerRecord } from '../../../../core/engine/ledger.ts';
+import type { EventType, LedgerRecord } from '../../../../core/engine/ledger/ledger.ts';
 import type { Ledger } from '../../../../lambdas/engine/ledger.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { abortsOf, chain, config, ID, later, opening, planned, timed, vote } from '../../../core/fixture.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import {
   tryPassNoReturn,
   tryRecordObservedWriterMove,

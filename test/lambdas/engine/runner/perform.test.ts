@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ok } from '../../../../core/base/result.ts';
-import type { LedgerEvent, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { LedgerEvent, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import { performChanges } from '../../../../lambdas/engine/runner/perform.ts';

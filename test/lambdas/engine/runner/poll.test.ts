@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createStreamNames } from '../../../../core/base/streams.ts';
-import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import type { Ledger } from '../../../../lambdas/engine/ledger.ts';
 import type { PollDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';

@@ -1,4 +1,4 @@
-import type { EventType, LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { EventType, LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { END, FAILOVER } from '../../../core/acts.ts';

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import type { EventData } from '../../../../core/engine/ledger.ts';
-import { getPauseOutlook } from '../../../../core/engine/resume.ts';
+import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
+import { getPauseOutlook } from '../../../../core/engine/runner/resume.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { stopWithoutSecondApproval } from '../../../../lambdas/engine/runner/verify-votes.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import type { EventData } from '../../../../core/engine/ledger.ts';
+import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
 import { formatPlainSummary } from '../../../../core/slack/messages/root.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';

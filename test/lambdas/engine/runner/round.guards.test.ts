@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { findArmedObjection } from '../../../../lambdas/engine/runner/armed-approval.ts';
 import { askAgainIfApprovalStale, replanAndAsk, tryCloseRound } from '../../../../lambdas/engine/runner/round.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';

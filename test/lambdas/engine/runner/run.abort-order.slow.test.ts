@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createStreamNames, type Stream } from '../../../../core/base/streams.ts';
-import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { foldOperation, type Operation } from '../../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../../core/engine/protocol.ts';
-import type { StepId } from '../../../../core/engine/steps.ts';
+import type { StepInput, StepResult } from '../../../../core/engine/runner/protocol.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import { switchTraffic } from '../../../../core/steps/switch-traffic/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';

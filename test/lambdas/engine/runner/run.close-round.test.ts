@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import type { EventData } from '../../../../core/engine/ledger.ts';
-import type { StepId } from '../../../../core/engine/steps.ts';
+import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
+import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { type Attempt, createStepContext } from '../../../../lambdas/engine/runner/attempt.ts';
 import { observeAndDecide } from '../../../../lambdas/engine/runner/observe.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { listApprovalRecords } from '../../../../core/engine/evidence.ts';
+import { listApprovalRecords } from '../../../../core/engine/approvals/evidence.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';

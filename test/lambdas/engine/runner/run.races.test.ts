@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { foldAbort } from '../../../../core/engine/abort.ts';
-import type { EventType, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { EventType, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
+import { foldAbort } from '../../../../core/engine/runner/abort.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';

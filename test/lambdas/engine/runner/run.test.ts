@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { createTerms, type Terms } from '../../../../core/engine/terms.ts';
+import { createTerms, type Terms } from '../../../../core/engine/approvals/terms.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import type { Decision, Step, StepContext } from '../../../../lambdas/engine/runner/step.ts';

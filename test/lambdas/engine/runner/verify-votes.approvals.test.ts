@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { verifyApprovals } from '../../../../lambdas/engine/runner/verify-votes.ts';
 import { ID, later } from '../../../core/fixture.ts';

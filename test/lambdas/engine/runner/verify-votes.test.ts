@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Stream } from '../../../../core/base/streams.ts';
-import { getStreamHead, serializeEvent } from '../../../../core/engine/chain.ts';
-import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import { getStreamHead, serializeEvent } from '../../../../core/engine/ledger/chain.ts';
+import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { promoteDatabase as definition } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { requestArmedPromote } from '../../../../lambdas/features/armed/request.ts';
 import { config, HOME, ID, later, STANDBY } from '../../../core/fixture.ts';
 import { naming } from '../../../core/naming.ts';

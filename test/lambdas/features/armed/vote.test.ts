@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { MUSTER_IDENTITY, type VetoPoll } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY, type VetoPoll } from '../../../../core/engine/approvals/armed.ts';
 import { vetoIfArmed } from '../../../../lambdas/features/armed/veto.ts';
 import { settleVetoWindow } from '../../../../lambdas/features/armed/vote.ts';
 import { pollVetoWindow } from '../../../../lambdas/steps/request-approval/veto-window.ts';

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import { parseOperationKind } from '../../../../core/base/kinds.ts';
 import type { Mode } from '../../../../core/base/mode.ts';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { findDroppedOperation } from '../../../../core/features/deploy-check/dropped.ts';
 import { listAbandonedOperations } from '../../../../core/features/deploy-check/lowered.ts';

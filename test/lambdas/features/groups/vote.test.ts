@@ -1,5 +1,5 @@
 import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { formatGroupText, renderGroupMessage } from '../../../../core/features/groups/group-message.ts';
 import { loadGroupView } from '../../../../lambdas/features/groups/queries.ts';
 import { loadGroupVoteModal, recordGroupVote } from '../../../../lambdas/features/groups/vote.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { EventData, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { EventData, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { COMMANDS } from '../../../../core/slack/commands.ts';
 import { loadGroupVoteModal } from '../../../../lambdas/features/groups/vote.ts';
 import { handleLock } from '../../../../lambdas/features/locks/lock.ts';

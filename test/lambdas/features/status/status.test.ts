@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { unknown } from '../../../../core/base/observed.ts';
-import { getCopyFaultsStreamName } from '../../../../core/engine/known-faults.ts';
+import { getCopyFaultsStreamName } from '../../../../core/engine/watch/known-faults.ts';
 import { queryReadiness } from '../../../../lambdas/features/readiness/readiness.ts';
 import { queryStatus } from '../../../../lambdas/features/status/status.ts';
 import type { resampleHome } from '../../../../lambdas/plan/observe.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { toEvents } from '../../../../core/engine/ledger.ts';
+import { toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { buildAvailabilityChange } from '../../../../core/features/watch/availability.ts';
 import type { Maintenance } from '../../../../core/features/watch/muted-outage.ts';
 import type { AvailabilityChange } from '../../../../core/features/watch/notifications.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { recordPlacement } from '../../../../lambdas/engine/placement-history.ts';
 import { addRoutineWrite, type WriteTarget } from '../../../../lambdas/features/watch/routine-write.ts';
 import { shop } from '../../../core/fixture.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import { toEvents } from '../../../../core/engine/ledger.ts';
-import { listEntranceHealth } from '../../../../core/engine/watch-findings.ts';
+import { toEvents } from '../../../../core/engine/ledger/ledger.ts';
+import { listEntranceHealth } from '../../../../core/engine/watch/watch-findings.ts';
 import { checkEntrance } from '../../../../lambdas/features/watch/check-entrance.ts';
 import { shop } from '../../../core/fixture.ts';
 import { API, withApi } from '../../entrances-fixture.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { toEvents } from '../../../../core/engine/ledger.ts';
+import { toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { areUsersAffected } from '../../../../core/features/watch/notifications.ts';
 import { listAvailabilityChanges } from '../../../../core/steps/report/detected-outage.ts';
 import { seeded } from '../../../../simulator/random.ts';

@@ -1,6 +1,6 @@
 import { known } from '../../../../core/base/observed.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
-import type { StepResult } from '../../../../core/engine/protocol.ts';
+import type { StepResult } from '../../../../core/engine/runner/protocol.ts';
 import { hashPlan, type Plan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';

@@ -1,9 +1,9 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
-import type { foldAbort } from '../../../../core/engine/abort.ts';
-import type { evaluateQuorum, evaluateVote } from '../../../../core/engine/approvals.ts';
-import type { findStaleApprovalReason } from '../../../../core/engine/freshness.ts';
+import type { evaluateQuorum, evaluateVote } from '../../../../core/engine/approvals/approvals.ts';
+import type { findStaleApprovalReason } from '../../../../core/engine/approvals/freshness.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import type { foldAbort } from '../../../../core/engine/runner/abort.ts';
 import { orientAppForMove } from '../../../../core/plan/direction.ts';
 import type { applyPlanToApp } from '../../../../core/plan/targets.ts';
 import type { withdrawNoReturn, withdrawRefusedCall } from '../../../../lambdas/engine/runner/no-return.ts';

@@ -1,7 +1,7 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
 import type { OperationKind } from '../../../../core/base/kinds.ts';
 import { ok } from '../../../../core/base/result.ts';
-import { createTerms, hashTerms, type Terms } from '../../../../core/engine/terms.ts';
+import { createTerms, hashTerms, type Terms } from '../../../../core/engine/approvals/terms.ts';
 import { planFailback } from '../../../../core/plan/failback.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { digest, config as example, planned } from '../../../core/fixture.ts';

@@ -1,8 +1,8 @@
 import type { Scheduler } from 'fast-check';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import type { Stream } from '../../../../core/base/streams.ts';
-import type { LedgerRecord, VoteChoice } from '../../../../core/engine/ledger.ts';
-import type { StepResult } from '../../../../core/engine/protocol.ts';
+import type { LedgerRecord, VoteChoice } from '../../../../core/engine/ledger/ledger.ts';
+import type { StepResult } from '../../../../core/engine/runner/protocol.ts';
 import { PAGE_FORMATTERS } from '../../../../core/slack/messages/page.ts';
 import { loadOperation } from '../../../../lambdas/engine/ledger.ts';
 import type { PagingDependencies } from '../../../../lambdas/engine/page.ts';

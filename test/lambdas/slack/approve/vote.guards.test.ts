@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { refuse } from '../../../../core/base/refusals.ts';
-import { type NewEvent, toEvents } from '../../../../core/engine/ledger.ts';
+import { type NewEvent, toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { withDeletion } from '../../../../core/steps/delete-stale/stale.ts';
 import type { IncomingVote } from '../../../../lambdas/slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../../../lambdas/slack/approve/vote.ts';

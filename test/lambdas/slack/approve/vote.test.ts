@@ -1,6 +1,6 @@
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import type { VoteChoice } from '../../../../core/engine/ledger.ts';
-import { createTerms } from '../../../../core/engine/terms.ts';
+import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import type { VoteChoice } from '../../../../core/engine/ledger/ledger.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { EventData } from '../../../../core/engine/ledger.ts';
+import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
 import { ID, over, Streams } from '../../../core/messages-world.ts';
 import { NotifyWorld } from '../../notify-world.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { Note } from '../../../../core/engine/notes.ts';
+import type { Note } from '../../../../core/engine/runner/notes.ts';
 import { findIsolationResult } from '../../../../core/steps/isolate/result.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { type IsolationObservation, isolate } from '../../../../lambdas/steps/isolate/step.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { observeTopology } from '../../../../lambdas/plan/observe.ts';
 import { planRepeatedRound } from '../../../../lambdas/steps/plan-again.ts';

@@ -1,7 +1,7 @@
 import { RDSClient } from '@aws-sdk/client-rds';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
-import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';

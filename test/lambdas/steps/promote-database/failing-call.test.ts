@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { isAbortOpen } from '../../../../core/engine/stall.ts';
+import { isAbortOpen } from '../../../../core/engine/runner/stall.ts';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
 import { shouldYieldLock } from '../../../../lambdas/operations/operation-lock.ts';
 import { handlePromotionRefusal } from '../../../../lambdas/steps/promote-database/refused.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { OperationOutcome } from '../../../../core/engine/ledger.ts';
+import type { OperationOutcome } from '../../../../core/engine/ledger/ledger.ts';
 import { getUserMove } from '../../../../lambdas/steps/switch-traffic/move.ts';
 import { PUT_FLAG, resource } from '../../../core/acts.ts';
 import { HOME, later, opening, planned, STANDBY, shop, termsWith, timed } from '../../../core/fixture.ts';

@@ -3,7 +3,7 @@ import type { Act } from '../../../../core/aws/acts.ts';
 import type { TrafficObserved } from '../../../../core/aws/topology.ts';
 import { UNLOCATED_GATEWAY_REASON } from '../../../../core/aws/topology.ts';
 import { known } from '../../../../core/base/observed.ts';
-import type { Note } from '../../../../core/engine/notes.ts';
+import type { Note } from '../../../../core/engine/runner/notes.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { observeGoal } from '../../../../lambdas/steps/goal-state.ts';
 import { type SwitchObservation, switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';

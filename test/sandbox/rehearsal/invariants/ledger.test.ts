@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { serializeEvent } from '../../../../core/engine/chain.ts';
-import type { LedgerEvent } from '../../../../core/engine/ledger.ts';
+import { serializeEvent } from '../../../../core/engine/ledger/chain.ts';
+import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { sources } from '../../../contract/sources.ts';
 import { asked, over, underWay } from '../../../core/messages-world.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';

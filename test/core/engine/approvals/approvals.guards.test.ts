@@ -1,0 +1,71 @@
+import { expect, test } from 'vitest';
+import {
+  canRequestCount,
+  createVotingContext,
+  evaluateVote,
+  findPauseDecision,
+} from '../../../../core/engine/approvals/approvals.ts';
+import { findStaleApprovalReason } from '../../../../core/engine/approvals/freshness.ts';
+import { approvedOperation, config, fold, later, NONCE, opening, timed, vote } from '../../fixture.ts';
+import { FACTS, PLAN } from '../rounds-fixture.ts';
+
+const REQUESTED = fold(opening(PLAN, FACTS));
+
+/** Returns the configuration after a deploy that has given people these Slack accounts. */
+const assignAccounts = (accounts: Readonly<Record<string, string>>): ReturnType<typeof config> =>
+  config((raw) => {
+    for (const [id, person] of Object.entries(raw['people'] as Record<string, object>))
+      if (id in accounts) Object.assign(person, { slack: [accounts[id]] });
+  });
+
+test('a request no longer counts once a deploy has removed the account that made it', () => {
+  expect(canRequestCount(assignAccounts({ ana: 'U0ANA' }), REQUESTED)).toBe(true);
+  expect(canRequestCount(assignAccounts({ ana: 'U0ANA2' }), REQUESTED)).toBe(false);
+});
+
+test('an approver’s request starts no work if it was not counted', () => {
+  const request = { ...REQUESTED.request, notCountedReason: 'Slack did not confirm the account' };
+  expect(canRequestCount(config(), { ...REQUESTED, request })).toBe(false);
+});
+
+test('a deploy cannot turn the requester’s second account into a second person', () => {
+  const ballot = createVotingContext(assignAccounts({ ana: 'U0ANA', bo: 'U0ANA2' }), REQUESTED);
+  const request = {
+    slackUser: 'U0ANA2',
+    choice: 'approve',
+    round: 1,
+    nonce: NONCE,
+    step: undefined,
+    reason: undefined,
+  } as const;
+  expect(evaluateVote(ballot, request, later(60))).toMatchObject({ refusal: { code: 'approver-since' } });
+});
+
+test.each([
+  [99, undefined],
+  [101, 'skip'],
+])('a vote of second %i that names the pause of second 100 decides: %s', (at_s, expected) => {
+  const step = 'scale-out';
+  const pause = timed(
+    { type: 'step-paused', by: 'muster', data: { step, why: '', deadline: later(900), nonce: 'n' } },
+    100,
+  );
+  const reference = { step, pausedAt: pause.at } as const;
+  const operation = fold([...opening(PLAN, FACTS), pause], [vote('bo', 'skip', at_s, PLAN, reference)]);
+
+  expect([...operation.steps.values()].map((state) => findPauseDecision(config(), operation, state)?.choice)).toEqual([
+    expected,
+  ]);
+});
+
+test('an approval ends if a lost home answers while the standby’s instance starts', () => {
+  const addInstance = { id: 'shop-usw2-1', cluster: 'shop-usw2', class: 'db.r6g.large', when: 'before-move' } as const;
+  const approved = approvedOperation([], {
+    plan: { ...PLAN, database: { ...PLAN.database, addInstance } } as typeof PLAN,
+    facts: FACTS,
+  });
+  const answered = { ...approved, home: { ...approved.home, answeredAt: later(200) } };
+
+  expect(findStaleApprovalReason(approved, 30, Date.parse(later(300)))).toBeUndefined();
+  expect(findStaleApprovalReason(answered, 30, Date.parse(later(300)))).toContain('us-east-1 has answered');
+});
