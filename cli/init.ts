@@ -17,10 +17,10 @@ import {
   renderDiscovery,
 } from './discover/discover.ts';
 import { claimUniqueName, toConfigKey } from './discover/names.ts';
-import type { ApproverAnswer, InitAnswers } from './discover/write.ts';
-import { hasAuroraDatabase } from './discover/write-application.ts';
-import { writeDraftConfigFile } from './discover/write-draft.ts';
-import { findIdentityProblem } from './discover/write-for-init.ts';
+import type { ApproverAnswer, InitAnswers } from './discover/write/write.ts';
+import { hasAuroraDatabase } from './discover/write/write-application.ts';
+import { writeDraftConfigFile } from './discover/write/write-draft.ts';
+import { findIdentityProblem } from './discover/write/write-for-init.ts';
 import { exists, requireWritableOutput } from './files.ts';
 import { promptForMode, requireMode } from './init-mode.ts';
 import { InitQuestions } from './init-questions.ts';

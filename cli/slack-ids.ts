@@ -1,5 +1,5 @@
 import { isPlaceholderSlackId } from '../core/base/placeholders.ts';
-import { paginate, readAllPages } from './discover/reader.ts';
+import { paginate, readAllPages } from './discover/account/reader.ts';
 import { createSlackCaller, type SlackCall, SlackUnavailableError } from './doctor/slack-api.ts';
 import { UsageError } from './usage.ts';
 

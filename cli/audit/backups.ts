@@ -5,7 +5,7 @@ import {
   RDSClient,
 } from '@aws-sdk/client-rds';
 import { createCliClientConfig } from '../aws-account.ts';
-import { readAllPages } from '../discover/reader.ts';
+import { readAllPages } from '../discover/account/reader.ts';
 import type { Listing } from '../discover/search-result.ts';
 
 export interface Backup {

@@ -1,3 +1,4 @@
+import type { FailedRead } from '../discover/account/reader.ts';
 import type { ApplicationDraft } from '../discover/application-draft.ts';
 import {
   type Candidate,
@@ -10,10 +11,9 @@ import type { Inventory } from '../discover/inventory.ts';
 import { memoize } from '../discover/lookup.ts';
 import { type Database, listCopies, listDatabases, listNamedDatabases } from '../discover/named-databases.ts';
 import { listWordRuns, toNameStem } from '../discover/names.ts';
-import type { FailedRead } from '../discover/reader.ts';
 import { listEcsServices } from '../discover/services.ts';
 import { listVariables } from '../discover/variables.ts';
-import { formatNameList } from '../discover/yaml.ts';
+import { formatNameList } from '../discover/write/yaml.ts';
 
 interface Search {
   readonly drafts: readonly ApplicationDraft[];

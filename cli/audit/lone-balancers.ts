@@ -1,5 +1,6 @@
 import { DescribeTargetHealthCommand, ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { createCliClientConfig } from '../aws-account.ts';
+import { flatMapInBatches } from '../discover/account/reader.ts';
 import type { ApplicationDraft } from '../discover/application-draft.ts';
 import {
   findBalancersForGroups,
@@ -11,7 +12,6 @@ import {
 import { findBalancerBehind } from '../discover/chains.ts';
 import type { Inventory, LoadBalancer, RegionInventory } from '../discover/inventory.ts';
 import { listMembers } from '../discover/merge.ts';
-import { flatMapInBatches } from '../discover/reader.ts';
 
 /**
  * Returns home's public load balancers that have running targets, and neither an application nor a standby. Discovery

@@ -4,8 +4,8 @@ import { findOtherBucketRegion, isNotFoundError } from '../../lambdas/base/error
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../lambdas/checks/sdk-reader.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
+import type { FailedRead } from '../discover/account/reader.ts';
 import { GATEWAY_DOMAINS_ARN, GATEWAY_READ_ACTION } from '../discover/gateways.ts';
-import type { FailedRead } from '../discover/reader.ts';
 import { AUDIT_ACTIONS } from './actions.ts';
 import type { FailedCall, Guard } from './guard.ts';
 import type { CheckName, Problem } from './parts.ts';

@@ -7,7 +7,7 @@ import { type DiscoveredApp, type TrafficDraft, toDnsTargetResult } from './disc
 import type { EdgeService, Inventory } from './inventory.ts';
 import { toNameStem } from './names.ts';
 import { toKnownResult, toNotSeenResult } from './search-result.ts';
-import { collapseWhitespace, formatNameList, renderSearchResult, toYamlScalar } from './yaml.ts';
+import { collapseWhitespace, formatNameList, renderSearchResult, toYamlScalar } from './write/yaml.ts';
 
 /** Returns an application for each accelerator that has a listener with an endpoint group in both regions. */
 export const listAcceleratorApps = (inventory: Inventory): readonly DiscoveredApp[] =>

@@ -3,10 +3,10 @@ import type { CacheConfig } from '../../core/base/config/cache.ts';
 import { asString } from '../../core/base/json.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
+import { type AccountReader, readAllPages } from './account/reader.ts';
 import { indexBy } from './lookup.ts';
-import { type AccountReader, readAllPages } from './reader.ts';
 import type { Listing } from './search-result.ts';
-import type { TerraformResource } from './state-file.ts';
+import type { TerraformResource } from './terraform/state-file.ts';
 
 interface DatastoreMember {
   readonly globalDatastore: string;

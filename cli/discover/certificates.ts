@@ -1,8 +1,8 @@
 import { ACMClient, DescribeCertificateCommand } from '@aws-sdk/client-acm';
+import type { AccountReader } from './account/reader.ts';
 import { findBalancersForGroups } from './balancers.ts';
 import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { readListeners } from './listeners.ts';
-import type { AccountReader } from './reader.ts';
 
 /**
  * Adds the domain names on each load balancer's certificates to a region's inventory. Reads only the certificates of

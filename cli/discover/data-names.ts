@@ -2,7 +2,7 @@ import { findDataEndpointKind, ZONE_PER_REGION_ADVICE } from '../../core/aws/dat
 import { hasRegionCode } from '../../core/base/host-names.ts';
 import type { AliasOrCname, Inventory } from './inventory.ts';
 import { createLookup, indexBy } from './lookup.ts';
-import { formatNameList } from './yaml.ts';
+import { formatNameList } from './write/yaml.ts';
 
 const findRecordsByName = createLookup<AliasOrCname>(({ name }) => name);
 

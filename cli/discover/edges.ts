@@ -2,7 +2,7 @@ import { dedupeNonEmpty } from './attributes.ts';
 import { findAnsweringRecordSets, listNamesLeadingTo, listPublicRecords } from './chains.ts';
 import type { EdgeService, Inventory, LoadBalancer } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
-import { formatNameList } from './yaml.ts';
+import { formatNameList } from './write/yaml.ts';
 
 /** Returns the distributions and accelerators that were read, plus those inferred from DNS records that point to them. */
 const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {

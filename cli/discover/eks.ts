@@ -3,7 +3,7 @@ import type { RegionPair } from '../usage.ts';
 import { findBalancerBehind } from './chains.ts';
 import type { DiscoveredApp } from './discovered-app.ts';
 import type { Inventory, RegionInventory } from './inventory.ts';
-import { formatCandidates, renderFillIn, renderValueOrFillIn, toYamlScalar } from './yaml.ts';
+import { formatCandidates, renderFillIn, renderValueOrFillIn, toYamlScalar } from './write/yaml.ts';
 
 /** The clusters in which an application may run, on each side. */
 export interface EksDraft extends Readonly<Record<Side, readonly string[]>> {

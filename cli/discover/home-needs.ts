@@ -9,7 +9,7 @@ import { createLookup, indexBy, memoize } from './lookup.ts';
 import { findDatabasesAt, listCopies, listNamedDatabases } from './named-databases.ts';
 import { listEcsServices, type ServiceDraft } from './services.ts';
 import { listVariables } from './variables.ts';
-import { formatNameList } from './yaml.ts';
+import { formatNameList } from './write/yaml.ts';
 
 /**
  * A resource in home that an application would still refer to after a promote. It is a NOTE in a draft, and a finding in

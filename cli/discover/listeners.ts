@@ -5,11 +5,11 @@ import {
   paginateDescribeRules,
   type Rule,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
+import { type AccountReader, readAllPages } from './account/reader.ts';
 import { getBalancerArn } from './attributes.ts';
 import { findBalancersForGroups, findHttpOnlyPort } from './balancers.ts';
 import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
-import { type AccountReader, readAllPages } from './reader.ts';
 
 export async function readListeners(
   balancerArn: string,

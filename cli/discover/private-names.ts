@@ -2,7 +2,7 @@ import { groupBy } from '../../core/base/group-by.ts';
 import { findSide, listPublicRecords } from './chains.ts';
 import type { Inventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
-import { formatNameList } from './yaml.ts';
+import { formatNameList } from './write/yaml.ts';
 
 /** Returns a note for each private zone with names that lead to home's load balancers or APIs. */
 export function listPrivateNameNotes(inventory: Inventory): readonly string[] {

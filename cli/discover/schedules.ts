@@ -1,9 +1,9 @@
 import { GetScheduleCommand, paginateListSchedules, SchedulerClient } from '@aws-sdk/client-scheduler';
 import { parseRoleName } from '../../core/aws/role-name.ts';
 import { createCliClientConfig } from '../aws-account.ts';
+import { type AccountReader, readAllPages } from './account/reader.ts';
 import type { RegionInventory, Schedule } from './inventory.ts';
 import { findCounterpart } from './names.ts';
-import { type AccountReader, readAllPages } from './reader.ts';
 
 /** Returns a region's schedules in all groups, without roles. `addPairedScheduleRoles` reads the roles that are needed. */
 export async function readSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {

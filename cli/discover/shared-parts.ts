@@ -3,7 +3,7 @@
 import type { ApplicationDraft } from './application-draft.ts';
 import { indexBy } from './lookup.ts';
 import { getServiceKey } from './services.ts';
-import { formatNameList } from './yaml.ts';
+import { formatNameList } from './write/yaml.ts';
 
 /** Leaves a service behind several applications' load balancers to the first of them, because only one may scale it. */
 export function assignSharedServices(drafts: readonly ApplicationDraft[]): readonly ApplicationDraft[] {

@@ -11,7 +11,7 @@ import { type AliasOrCname, type Inventory, normalizeHostName } from './inventor
 import { createLookup } from './lookup.ts';
 import { claimUniqueName, toConfigKey } from './names.ts';
 import type { SearchResult } from './search-result.ts';
-import { toYamlScalar } from './yaml.ts';
+import { toYamlScalar } from './write/yaml.ts';
 
 const MAX_SWITCHES = 10;
 const HOST_ATTRIBUTES = [

@@ -3,7 +3,7 @@ import { listUsableDatabases } from './database.ts';
 import type { Inventory, RegionInventory, UnmovedResource } from './inventory.ts';
 import { memoize } from './lookup.ts';
 import { UNMOVED_TYPES, type UnmovedKind } from './unmoved-types.ts';
-import { formatNameList } from './yaml.ts';
+import { formatNameList } from './write/yaml.ts';
 
 /** Maps an engine to its resource type, because the RDS API also lists DocumentDB and Neptune clusters. */
 const getClusterKind = (engine: string): UnmovedKind =>

@@ -11,7 +11,7 @@ import {
 } from '../../core/operations/functions.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { readAllPages } from '../discover/reader.ts';
+import { readAllPages } from '../discover/account/reader.ts';
 
 export const getDeployedNames = (prefix: string) => ({
   table: names.getLedgerTableName(prefix),

@@ -4,7 +4,7 @@ import { getRunbookBucketName } from '../../core/base/names.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { readAllPages } from '../discover/reader.ts';
+import { readAllPages } from '../discover/account/reader.ts';
 import { type DeploymentTarget, getDeployedNames } from './deployment-target.ts';
 import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 

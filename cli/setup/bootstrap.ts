@@ -1,7 +1,7 @@
 import { paginateDescribeParameters, SSMClient } from '@aws-sdk/client-ssm';
 import { formatCdkCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
-import { readAllPages } from '../discover/reader.ts';
+import { readAllPages } from '../discover/account/reader.ts';
 
 const DEFAULT_QUALIFIER = 'hnb659fds';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isMap, isScalar, parseDocument, visit } from 'yaml';
 import { runDiscovery } from '../../cli/discover/discover.ts';
-import { NO_ANSWERS } from '../../cli/discover/write.ts';
+import { NO_ANSWERS } from '../../cli/discover/write/write.ts';
 import {
   BALANCER_ZONES,
   type Deployed,

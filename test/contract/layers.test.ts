@@ -98,9 +98,9 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
     'cli/discover/edges.ts': 3,
     'cli/discover/routed-names.ts': 1,
     'cli/discover/services.ts': 1,
-    'cli/discover/write-application.ts': 1,
-    'cli/discover/write-both-regions.ts': 1,
-    'cli/discover/write-unmoved.ts': 1,
+    'cli/discover/write/write-application.ts': 1,
+    'cli/discover/write/write-both-regions.ts': 1,
+    'cli/discover/write/write-unmoved.ts': 1,
   },
   'They choose a word, a button or a scenario': {
     'cli/rehearse.ts': 5,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { draftApplications } from '../../../cli/discover/draft.ts';
 import type { Inventory } from '../../../cli/discover/inventory.ts';
-import { readTerraform } from '../../../cli/discover/terraform.ts';
+import { readTerraform } from '../../../cli/discover/terraform/terraform.ts';
 import {
   alias,
   arn,

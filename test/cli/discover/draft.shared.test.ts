@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ApplicationDraft } from '../../../cli/discover/application-draft.ts';
 import { draftApplications } from '../../../cli/discover/draft.ts';
 import type { Inventory } from '../../../cli/discover/inventory.ts';
-import { readTerraform } from '../../../cli/discover/terraform.ts';
-import { NO_ANSWERS, renderConfig } from '../../../cli/discover/write.ts';
+import { readTerraform } from '../../../cli/discover/terraform/terraform.ts';
+import { NO_ANSWERS, renderConfig } from '../../../cli/discover/write/write.ts';
 
 let folder: string;
 beforeAll(async () => {

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { draftApplications } from '../../../cli/discover/draft.ts';
-import { readTerraform } from '../../../cli/discover/terraform.ts';
-import { renderConfig } from '../../../cli/discover/write.ts';
+import { readTerraform } from '../../../cli/discover/terraform/terraform.ts';
+import { renderConfig } from '../../../cli/discover/write/write.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { elb, resource, STATE } from './terraform-till.ts';
+import { elb, resource, STATE } from './terraform/terraform-till.ts';
 
 const PAIR = { home: 'eu-west-1', standby: 'eu-central-1' };
 const ANSWERS = {

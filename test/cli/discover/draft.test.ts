@@ -16,8 +16,8 @@ import {
   toCompleteListing,
   toPartialListing,
 } from '../../../cli/discover/search-result.ts';
-import { NO_ANSWERS, renderConfig } from '../../../cli/discover/write.ts';
-import { renderDatabase } from '../../../cli/discover/write-application.ts';
+import { NO_ANSWERS, renderConfig } from '../../../cli/discover/write/write.ts';
+import { renderDatabase } from '../../../cli/discover/write/write-application.ts';
 
 const service = (cluster: string, name: string, targetGroupArns: string[] = []) => ({
   cluster,

@@ -3,7 +3,7 @@ import { toDiscoveredSubject } from '../../../cli/audit/sources.ts';
 import { renderHealthUrl } from '../../../cli/discover/health-url.ts';
 import { mergeInventories } from '../../../cli/discover/inventory.ts';
 import { mayChangeDraft } from '../../../cli/discover/unread.ts';
-import { listUnmovedAndUnclaimedNotes } from '../../../cli/discover/write-unmoved.ts';
+import { listUnmovedAndUnclaimedNotes } from '../../../cli/discover/write/write-unmoved.ts';
 import { alias, HOME, inBoth, type Part, STANDBY } from '../terraform-shapes.ts';
 import { app, discover } from './accounts.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { draftApplications } from '../../../cli/discover/draft.ts';
 import { listMembers } from '../../../cli/discover/merge.ts';
-import { type InitAnswers, renderConfig } from '../../../cli/discover/write.ts';
+import { type InitAnswers, renderConfig } from '../../../cli/discover/write/write.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import {
   ANSWERS,

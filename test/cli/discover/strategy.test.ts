@@ -5,8 +5,8 @@ import { expect, test } from 'vitest';
 import { type ArcCluster, createEmptyInventory, type HealthCheck } from '../../../cli/discover/inventory.ts';
 import { toCompleteListing, toKnownResult, toPartialListing } from '../../../cli/discover/search-result.ts';
 import { detectTrafficStrategy, type StrategyDraft } from '../../../cli/discover/strategy.ts';
-import { readTerraform } from '../../../cli/discover/terraform.ts';
-import { renderTraffic } from '../../../cli/discover/write-traffic.ts';
+import { readTerraform } from '../../../cli/discover/terraform/terraform.ts';
+import { renderTraffic } from '../../../cli/discover/write/write-traffic.ts';
 
 const PAIR = { home: 'us-east-1', standby: 'us-west-2' };
 const RECORD = { zoneId: 'Z0', name: 'shop.example.com', target: 'shop', targetZoneId: 'Z1', hasIpv6Alias: false };

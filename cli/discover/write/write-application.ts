@@ -1,0 +1,253 @@
+import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../../core/aws/aurora-instances.ts';
+import type { RegionPair } from '../../usage.ts';
+import type { ApplicationDraft, WorkerDraft } from '../application-draft.ts';
+import { describeGuess } from '../choose-database.ts';
+import { REPLICA_NAME_SUFFIX } from '../database.ts';
+import { renderEksService } from '../eks.ts';
+import type { SearchResult } from '../search-result.ts';
+import type { Capacity, ServiceDraft } from '../services.ts';
+import { canServeBoth, renderSharedCapacities } from './write-both-regions.ts';
+import {
+  collapseWhitespace,
+  formatCandidates,
+  renderFillIn,
+  renderSearchResult,
+  renderValueOrFillIn,
+  toYamlScalar,
+} from './yaml.ts';
+
+/** Renders the key `account` if the application's target groups are in a different account from Muster. */
+export function renderApplicationAccount({ services }: ApplicationDraft, musterAccount: string | undefined): string[] {
+  const [arn = ''] = services.items.flatMap((item) => item.resources.home.targetGroupArns);
+  const account = arn.split(':')[4];
+  if (!account || musterAccount === undefined || account === musterAccount) return [];
+  return [
+    `    account: # of the application; Muster runs in ${musterAccount}`,
+    `      id: ${toYamlScalar(account)}`,
+    renderFillIn(
+      'externalId',
+      'a long text that you make up, such as from `openssl rand -hex 16`; the roles there require it',
+      6,
+    ),
+  ];
+}
+
+export function renderServices(draft: ApplicationDraft, pair: RegionPair): string[] {
+  const { services, unclaimedServices, eks } = draft;
+  if (services.items.length > 0 || eks !== undefined) {
+    const partialNote =
+      services.isComplete || eks !== undefined ? '' : ' # CHECK: those that were seen; there may be more';
+    return [
+      `    services:${draft.areServicesGuessed ? ' # CHECK: no target group leads to them, but no other application was found' : partialNote}`,
+      ...services.items.flatMap((item) => renderService(item, pair, canServeBoth(draft))),
+      ...(eks === undefined ? [] : renderEksService(eks, pair)),
+    ];
+  }
+  if (services.isComplete && unclaimedServices.length === 0)
+    return ['    services: [] # no ECS service or Auto Scaling group runs it in both regions'];
+  return [
+    renderFillIn(
+      'services',
+      `which are its own was not seen; [] if there are none${formatCandidates(unclaimedServices)}`,
+      4,
+    ),
+  ];
+}
+
+/** The facts of each kind that a draft needs. `getComputeRules` takes only a complete service. */
+export const SERVICE_KINDS: Readonly<
+  Record<ServiceDraft['kind'], { readonly placeholder: string; readonly canRestart: boolean }>
+> = {
+  ecs: { placeholder: '{ cluster: ..., service: ... }', canRestart: true },
+  ec2: { placeholder: '{ group: ... }', canRestart: false },
+};
+
+function renderService(service: ServiceDraft, pair: RegionPair, servesBoth: boolean): string[] {
+  const formatLocation = (location: ServiceDraft['resources']['home']): string => {
+    const { targetGroupArns } = location;
+    const groupField = targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
+    const isBlueGreen = 'isBlueGreen' in location && location.isBlueGreen;
+    const groupNote = isBlueGreen
+      ? ' # blue/green: this one served when it was read'
+      : targetGroupArns.length > 1
+        ? ` # and ${targetGroupArns.length - 1} more target groups, not watched`
+        : '';
+    const identifiers =
+      'cluster' in location
+        ? `cluster: ${toYamlScalar(location.cluster)}, service: ${toYamlScalar(location.name)}`
+        : `group: ${toYamlScalar(location.name)}`;
+    return `{ ${identifiers}${groupField} }${groupNote}`;
+  };
+  const { placeholder } = SERVICE_KINDS[service.kind];
+  const standby: SearchResult<ServiceDraft['resources']['home']> = service.resources.standby;
+  return [
+    `      - kind: ${service.kind}`,
+    `        name: ${toYamlScalar(service.name)}`,
+    `        home: ${formatLocation(service.resources.home)}`,
+    renderSearchResult('standby', standby, {
+      hint: `${placeholder}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
+      indent: 8,
+      formatValue: formatLocation,
+    }),
+    ...((servesBoth ? renderSharedCapacities(service) : undefined) ?? renderCapacities(service, pair)),
+  ];
+}
+
+function renderCapacities({ active, idle, activeSide }: ServiceDraft, pair: RegionPair): string[] {
+  const [activeRegion, idleRegion] = activeSide === 'standby' ? [pair.standby, pair.home] : [pair.home, pair.standby];
+  const fillInHint =
+    '{ min: ..., desired: ..., max: ... }, what it needs while it serves: it runs in neither region now';
+  return [
+    activeSide === undefined
+      ? renderFillIn('active', fillInHint, 8)
+      : renderCapacity('active', active, `as ${activeRegion} runs now`),
+    renderCapacity('idle', idle, `as ${idleRegion} runs now`),
+  ];
+}
+
+/** Renders a capacity. If the scaling target was not seen, suggests the desired count, because there may be no target. */
+function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNote: string): string {
+  const [fixedCandidate] = capacity.kind === 'not seen' ? capacity.candidates : [];
+  const hint =
+    fixedCandidate === undefined ? '' : `: its scaling target was not seen; ${fixedCandidate} if it has none`;
+  if (capacity.kind !== 'known')
+    return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${hint}`, 8);
+  const { min, desired, max, isFixed } = capacity.value;
+  const checkNote = isFixed === true ? '; CHECK: there is no scaling target' : '';
+  return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${checkNote}`;
+}
+
+export function renderWorker({ name, ...location }: WorkerDraft, index: number): string[] {
+  const renderSide = (side: 'home' | 'standby'): string[] => {
+    const worker = location[side];
+    if (worker.kind === 'eventbridge-rule')
+      return [`        ${side}: { name: ${toYamlScalar(worker.name)}, bus: ${toYamlScalar(worker.bus)} }`];
+    if (worker.kind === 'event-source-mapping')
+      return [
+        `        ${side}: { uuid: ${toYamlScalar(worker.uuid)} } # ${collapseWhitespace(`${worker.source} to ${worker.name}`)}`,
+      ];
+    return [
+      `        ${side}:`,
+      `          name: ${toYamlScalar(worker.name)}`,
+      `          group: ${toYamlScalar(worker.group)}`,
+      renderValueOrFillIn(
+        'roleName',
+        worker.roleName,
+        "the name of the schedule's role, as after 'role/' in its ARN",
+        10,
+      ),
+    ];
+  };
+  return [
+    ...(index > 0 ? [] : ['    workers: # CHECK: on in home and off in the standby, and paired by name']),
+    `      - kind: ${location.home.kind}`,
+    `        name: ${toYamlScalar(name)}`,
+    ...renderSide('home'),
+    ...renderSide('standby'),
+  ];
+}
+
+/** A database that was not seen is drafted as Aurora, unless every candidate is a read replica. */
+export function hasAuroraDatabase({ database }: ApplicationDraft): boolean {
+  if (database.kind === 'absent') return false;
+  if (database.kind === 'known') return !database.value.isReplica;
+  return database.candidates.length === 0 || database.candidates.some((name) => !name.endsWith(REPLICA_NAME_SUFFIX));
+}
+
+/**
+ * Renders `database`. Writes `kind: none` only if all listings were complete, and suggests it only if no database was
+ * seen.
+ */
+export function renderDatabase(
+  draft: ApplicationDraft,
+  pair: RegionPair,
+  unmovedText = '',
+  writesThrough?: string,
+): string[] {
+  const { database } = draft;
+  const unsupportedNote = `Muster cannot move ${unmovedText}: read the NOTE above, and docs/reference/limits.md#what-is-not-supported`;
+  if (database.kind === 'absent') {
+    if (unmovedText !== '')
+      return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];
+    return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
+  }
+  const isReplica = !hasAuroraDatabase(draft);
+  const guess = database.kind === 'known' && describeGuess(draft.databaseChoice, database.value.globalCluster);
+  const renderBlock = (lines: readonly string[], lossHint: string): string[] => [
+    `    database:${guess ? ` # CHECK: ${collapseWhitespace(guess)}` : ''}`,
+    `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
+    ...lines,
+    ...(isReplica
+      ? []
+      : [
+          `      writesThrough: ${writesThrough || 'cluster # CHECK: write global if the tasks use the global writer endpoint'}`,
+        ]),
+    `      maxLoss_s: 60 # CHECK: ${lossHint}`,
+  ];
+  const lossHint = 'the data loss in seconds that your business accepts';
+  if (database.kind === 'not seen') {
+    if (isReplica) {
+      const home = renderFillIn(
+        'home',
+        `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
+        6,
+      );
+      return renderBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], lossHint);
+    }
+    const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
+    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedText === '' ? noneHint : `. ${unsupportedNote}`}`;
+    const memberLines = (['home', 'standby'] as const).map((key) =>
+      renderFillIn(key, `the identifier of its cluster in ${pair[key]}`, 6),
+    );
+    return renderBlock([renderFillIn('globalCluster', hint, 6), ...memberLines], lossHint);
+  }
+  const { globalCluster, home, standby } = database.value;
+  const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
+    renderSearchResult(key, id, {
+      hint: `the identifier of its cluster in ${pair[key]}, which was not seen`,
+      indent: 6,
+      formatValue: toYamlScalar,
+    });
+  const clusterIds = { home: home.kind === 'known' ? home.value : '' };
+  const extraInstances = listUnpermittedInstances(clusterIds, database.value.homeInstances ?? []);
+  return renderBlock(
+    [
+      ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
+      renderMember('home', home),
+      renderMember('standby', standby),
+      ...(extraInstances.length === 0
+        ? []
+        : [
+            `      ${formatHomeInstancesSetting(clusterIds, extraInstances)} # home's instances that are not called after it`,
+          ]),
+    ],
+    lossHint,
+  );
+}
+
+/** Renders `data`. Never writes `data: []`, because only the team knows that the application has no other stores. */
+export function renderDataStores({ stores }: ApplicationDraft): string[] {
+  if (stores.length === 0)
+    return [
+      '    # data: [] # add it if nothing is stored beside the database: reports can then say that no write was lost',
+    ];
+  return [
+    '    data: # CHECK: what it stores beside its database, by name',
+    ...stores.map((store) =>
+      store.kind === 'dynamodb-table'
+        ? `      - { kind: dynamodb-table, name: ${toYamlScalar(store.name)} } # add writes: one-region if two writes to one item must not cross`
+        : `      - { kind: s3-bucket, home: ${toYamlScalar(store.home)}, standby: ${toYamlScalar(store.standby)} }`,
+    ),
+  ];
+}
+
+export const renderCaches = ({ caches }: ApplicationDraft): string[] =>
+  caches.length === 0
+    ? []
+    : [
+        '    caches: # CHECK: by name',
+        ...caches.map(
+          ({ globalDatastore, home, standby }) =>
+            `      - { globalDatastore: ${toYamlScalar(globalDatastore)}, home: ${toYamlScalar(home)}, standby: ${toYamlScalar(standby)} }`,
+        ),
+      ];

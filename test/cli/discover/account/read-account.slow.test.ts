@@ -1,0 +1,249 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { parse } from 'yaml';
+import { readAccount } from '../../../../cli/discover/account/read-account.ts';
+import { AccountReader } from '../../../../cli/discover/account/reader.ts';
+import { draftApplications } from '../../../../cli/discover/draft.ts';
+import { NO_ANSWERS, renderConfig } from '../../../../cli/discover/write/write.ts';
+import type { Config } from '../../../../core/base/config/schema.ts';
+import { AwsError, type Operation, type Service } from '../../../../simulator/aws/service.ts';
+import { type CliWorld, openCliWorld } from '../../world.ts';
+
+// These tests read the account in their own process.
+vi.mock('../../../../scripts/build-cli.ts', () => ({ buildCli: async () => '' }));
+
+const PAIR = { home: 'eu-west-1', standby: 'eu-central-1' };
+
+const readExample = (name: string, edit = (text: string): string => text): Config =>
+  parse(edit(readFileSync(`examples/configs/${name}.yaml`, 'utf8')));
+
+async function openAccount(config: Config): Promise<CliWorld> {
+  const cli = await openCliWorld(() => config);
+  for (const [name, value] of Object.entries(cli.environment)) vi.stubEnv(name, value);
+  vi.stubEnv('AWS_PROFILE', undefined);
+  onTestFinished(async () => {
+    vi.unstubAllEnvs();
+    await cli.close();
+  });
+  return cli;
+}
+
+async function discover(pair = PAIR) {
+  const reader = new AccountReader();
+  const inventory = await readAccount(pair, '111122223333', reader);
+  const { failedReads } = reader;
+  const drafts = draftApplications(inventory);
+  const { text, problems } = renderConfig(drafts, NO_ANSWERS, {
+    pair,
+    inventory,
+    failedReads,
+    account: inventory.account,
+    stateFiles: [],
+  });
+  const open = problems
+    .filter(({ key }) => key.startsWith('applications.'))
+    .map(({ key }) => key.split('.').slice(2).join('.'));
+  return { text, drafts, open, failedReads, apps: parse(text).applications };
+}
+
+const replaceAnswer = ({ service }: { service: Service }, action: string, answer: Operation): void =>
+  void Object.assign(service.operations, { [action]: answer });
+
+/** What the listings of AWS do not show. */
+const OPEN_KEYS: Readonly<Record<string, readonly string[]>> = {
+  eks: ['home.namespace', 'home.deployment', 'standby.namespace', 'standby.deployment', 'active', 'idle'].map(
+    (key) => `services.0.${key}`,
+  ),
+};
+
+// Nothing in an account shows an application that only stands for a second database.
+test.each(
+  readdirSync('examples/configs')
+    .map((file) => file.replace('.yaml', ''))
+    .filter((name) => name !== 'two-databases'),
+)('discover drafts a configuration that matches the example %s from its account', async (example) => {
+  // Discovery reads only the zones of its own account.
+  const { config } = await openAccount(readExample(example, (text) => text.replace(/ +zoneRole:.*\n/, '')));
+  for (const [name, app] of Object.entries(config.applications)) {
+    const { apps, open, failedReads } = await discover(app);
+    expect(failedReads).toEqual([]);
+    expect(Object.keys(apps)).toEqual([name]);
+    expect(open).toEqual(OPEN_KEYS[example] ?? []);
+    // No API tells these keys, and the simulator makes up the middle of a database's host name.
+    const toComparable = (value: unknown) =>
+      JSON.parse(JSON.stringify(value), (key, each) => {
+        if (each === null || ['name', 'maxLoss_s', 'writesThrough', 'verify'].includes(key)) return undefined;
+        return typeof each === 'string' ? each.replace(/\.\w+(?=\.[\w-]+\.rds\.)/, '') : each;
+      });
+    expect(toComparable({ ...app, mode: 'move' })).toMatchObject(toComparable({ ...apps[name], caches: undefined }));
+    expect(apps[name].switches?.length).toBe(app.switches?.length);
+    expect(new URL(apps[name].verify.healthUrl).host).toBe(new URL(app.verify.healthUrl).host);
+  }
+});
+
+test('discover reads the EKS cluster and namespace from the load balancers’ Kubernetes tags', async () => {
+  const { world, config } = await openAccount(readExample('eks', (text) => text.replace('pay-b77', 'other')));
+  for (const side of ['home', 'standby'] as const)
+    world.services.elb
+      .findLoadBalancer(config.applications['pay']?.traffic[side].target ?? '')
+      ?.tags.set('elbv2.k8s.aws/cluster', `of-${side}`)
+      .set('ingress.k8s.aws/stack', 'pay/web');
+  expect((await discover()).apps.pay.services).toMatchObject([
+    {
+      kind: 'eks',
+      home: { cluster: 'of-home', namespace: 'pay' },
+      standby: { cluster: 'of-standby', namespace: 'pay' },
+    },
+  ]);
+});
+
+test.each<[string, Operation, RegExp]>([
+  [
+    'denied',
+    () => {
+      throw new AwsError('AccessDeniedException', 'no');
+    },
+    /AccessDenied/,
+  ],
+  [
+    'throttled',
+    () => {
+      throw new AwsError('ThrottlingException', 'Rate exceeded');
+    },
+    /Throttling/,
+  ],
+  ['missing from the answer', () => ({}), /form that AWS documents/],
+  ['without a name', () => ({ clusters: [''] }), /without a name/],
+  ['endless', () => ({ clusters: [], nextToken: 'again' }), /repeat/],
+])('discover leaves a placeholder for the services if the EKS cluster listing is %s', async (_, answer, errorText) => {
+  const { world } = await openAccount(readExample('eks'));
+  replaceAnswer(world.services.eks, 'ListClusters', answer);
+  const { open, failedReads } = await discover();
+  expect(open).toEqual(['services']);
+  expect(failedReads).toMatchObject(
+    Array(2).fill({ action: 'eks:ListClusters', errorText: expect.stringMatching(errorText) }),
+  );
+});
+
+test('discover never concludes from an empty API response that a resource is absent', async () => {
+  const { world } = await openAccount(readExample('cloudfront'));
+  const { elb, ecs, rds, cloudfront } = world.services;
+  for (const [api, action] of [
+    [elb, 'DescribeLoadBalancers'],
+    [elb, 'DescribeTargetGroups'],
+    [ecs, 'ListServices'],
+    [ecs, 'DescribeServices'],
+    [rds, 'DescribeGlobalClusters'],
+    [cloudfront, 'ListDistributions'],
+    [world.accounts.own.route53, 'ListResourceRecordSets'],
+  ] as const) {
+    const original = api.service.operations[action] as Operation;
+    replaceAnswer(api, action, () => ({}));
+    const { drafts, text, failedReads } = await discover();
+    expect([...new Set(failedReads.map((read) => read.action.split(':')[1]))]).toEqual([action]);
+    expect(drafts, action).toHaveLength(1);
+    expect(text, action).not.toMatch(/there is none|is in home only/);
+    replaceAnswer(api, action, original);
+  }
+});
+
+test.each(['DescribeDBInstances', 'DescribeDBClusters'])(
+  'discover leaves a placeholder for the database if %s is denied',
+  async (denied) => {
+    const cli = await openAccount(readExample('serverless'));
+    cli.deny = ({ action }) => action === denied;
+    expect((await discover()).open).toContain('database.globalCluster');
+  },
+);
+
+test('discover does not copy the value of a CloudFront origin header into the draft', async () => {
+  const { world } = await openAccount(readExample('aurora'));
+  world.services.cloudfront.seedDistribution({
+    aliases: ['cdn.example.com'],
+    origins: ['store.example.com'],
+    originHeaders: { 'x-key': 'hush' },
+  });
+  const { apps, text } = await discover();
+  expect(apps.store.verify.healthUrl).toBe('https://store.example.com/');
+  expect(text).toContain('set verify.headers');
+  expect(text).not.toContain('hush');
+});
+
+test('discover pairs 100 applications correctly among 2,000 unrelated records, with ten calls each', {
+  timeout: 120_000,
+}, async () => {
+  const names = Array.from({ length: 50 }, (_, index) => [`shop${index}`, `shop${index}-admin`]).flat();
+  const configs = names.map((name) =>
+    readExample('cloudfront', (text) =>
+      text
+        .replaceAll(/\bpay\b/g, name)
+        .replaceAll(/(origin|standby-test)\./g, `$1-${name}.`)
+        .replace(/globalCluster: [\w-]+/, '$&-db'),
+    ),
+  );
+  const applications = Object.assign({}, ...configs.map((each) => each.applications));
+  const { world, config } = await openAccount({ ...readExample('cloudfront'), applications });
+  const targets = ['vendor.example', 'eu-west-1.elb.amazonaws.com', 'us-east-1.elb.amazonaws.com'];
+  const records = Array.from({ length: 2000 }, (_, index) => ({
+    Name: `r${index}.other.example`,
+    Type: 'CNAME' as const,
+    TTL: 60,
+    ResourceRecords: [{ Value: `gone-${index}.${targets[index % 3]}` }],
+  }));
+  world.accounts.own.route53.seedZone({ id: 'Z0OTHER', name: 'other.example', records });
+  const { apps, open, failedReads } = await discover();
+  expect([...open, ...failedReads]).toEqual([]);
+  expect(Object.keys(apps).toSorted()).toEqual(names.toSorted());
+  for (const name of names) {
+    const { services, traffic } = config.applications[name] ?? {};
+    expect({ services, traffic }).toMatchObject({ services: apps[name].services, traffic: apps[name].traffic });
+    expect(apps[name].database.globalCluster).toBe(`${name}-db`);
+  }
+  const calls = world.calls.filter(({ userAgent }) => userAgent.includes('muster/cli'));
+  expect(calls.filter(({ outcome }) => outcome.includes('Throttl'))).toEqual([]);
+  // Two of the calls follow the application's RDS proxies.
+  expect(Math.ceil(calls.length / names.length)).toBe(10);
+});
+
+test('discover reports an accelerator whose endpoint groups it is not allowed to list', async () => {
+  const cli = await openAccount(readExample('accelerator'));
+  cli.deny = ({ action }) => action === 'ListEndpointGroups';
+  expect((await discover()).text).toMatch(/globalaccelerator:ListEndpointGroups.*its endpoint groups were not read/s);
+  cli.deny = () => false;
+  const [AcceleratorArn] = /arn:aws:globalaccelerator[^/]+.[^/]+/.exec(cli.yaml) ?? [];
+  cli.world.services.accelerator.seedAccelerator({
+    AcceleratorArn,
+    DnsName: 'a1.awsglobalaccelerator.com',
+    Enabled: false,
+  });
+  expect(await discover()).toMatchObject({ drafts: [], failedReads: [] });
+});
+
+test('discover leaves a placeholder for the services if it cannot find a target group’s targets', async () => {
+  const { world } = await openAccount(readExample('cloudfront'));
+  replaceAnswer(world.services.ecs, 'ListClusters', () => ({ clusterArns: [] }));
+  expect((await discover()).open).toEqual(['services']);
+});
+
+test('discover drafts the regional API domains of both regions without a record, from every page', async () => {
+  const { world, config } = await openAccount(readExample('serverless'));
+  const [pair = PAIR] = Object.values(config.applications);
+  const toTarget = (name: string, region: string): string => `d-${name}.execute-api.${region}.amazonaws.com`;
+  const seed = (region: string, name: string, type: string): void =>
+    world.services.gateways.seedDomain(region, `${name}.elsewhere.example`, {
+      EndpointType: type as 'REGIONAL',
+      ApiGatewayDomainName: toTarget(name, region),
+      HostedZoneId: 'Z1U9ULNL0V5AJ3',
+    });
+  for (const region of [pair.home, pair.standby]) {
+    for (let index = 0; index < 30; index += 1) seed(region, `edge${index}`, 'EDGE');
+    seed(region, 'private', 'PRIVATE');
+    seed(region, 'deeds', 'REGIONAL');
+  }
+  seed(pair.home, 'lone', 'REGIONAL');
+  const { apps, open, text } = await discover(pair);
+  expect(Object.keys(apps)).toEqual([...Object.keys(config.applications), 'deeds']);
+  expect(apps.deeds.traffic.standby.target).toBe(toTarget('deeds', pair.standby));
+  expect(open).toEqual(['traffic.hostedZoneId']);
+  expect(text).toContain('in no application above: lone.elsewhere.example\n');
+});
