@@ -9,7 +9,7 @@ import { doctorCommand } from '../../cli/doctor/doctor.ts';
 import { driftCommand } from '../../cli/drift/drift.ts';
 import { ledgerCommand } from '../../cli/ledger/ledger.ts';
 import { packageCommand } from '../../cli/package.ts';
-import { rehearseCommand } from '../../cli/rehearse.ts';
+import { rehearseCommand } from '../../cli/rehearse/rehearse.ts';
 import { remoteCommand } from '../../cli/remote.ts';
 import { runbookCommand } from '../../cli/runbook.ts';
 import { runSandbox } from '../../cli/sandbox.ts';

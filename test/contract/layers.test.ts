@@ -103,9 +103,9 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
     'cli/discover/write/write-unmoved.ts': 1,
   },
   'They choose a word, a button or a scenario': {
-    'cli/rehearse.ts': 5,
+    'cli/rehearse/rehearse.ts': 5,
     'cli/report-text.ts': 2,
-    'cli/scenario-list.ts': 2,
+    'cli/rehearse/scenario-list.ts': 2,
     'core/features/home-tab/home-view.ts': 1,
     'core/features/status/buttons.ts': 1,
     'core/features/status/headline.ts': 1,

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline/promises';
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
 import { withSharedSignIn } from '../../../cli/access/sign-in.ts';
-import { initWithTerminal } from '../../../cli/init.ts';
+import { initWithTerminal } from '../../../cli/init/init.ts';
 import { LOCAL_COMMANDS } from '../../../cli/local-commands.ts';
 import { remoteCommand } from '../../../cli/remote.ts';
 import { removeGuardAfterEach } from '../audit-servers.ts';

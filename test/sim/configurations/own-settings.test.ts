@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import { rehearseCommand } from '../../../cli/rehearse.ts';
+import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { withoutModes } from '../../../sandbox/world/modes.ts';

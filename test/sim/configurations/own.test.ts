@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { readConfig } from '../../../cli/config-file.ts';
-import { rehearseCommand } from '../../../cli/rehearse.ts';
+import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { isExample, ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { rehearsed } from '../rehearsed.ts';

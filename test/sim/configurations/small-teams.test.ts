@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import { rehearseCommand } from '../../../cli/rehearse.ts';
+import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import { createGroupScenario } from '../../../sandbox/rehearsal/scenarios/groups.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { renderMessage } from '../../../simulator/slack/render.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadWithDirectTransport } from '../../../cli/explore-pool.ts';
+import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { buildSeedChanges, prepareWorld } from '../../../sandbox/explorer/settings.ts';
 import type { Allowance } from '../../../sandbox/rehearsal/invariants/rule.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
-import { createInProcessPlayer } from '../../../cli/explore-pool.ts';
+import { createInProcessPlayer } from '../../../cli/rehearse/explore-pool.ts';
 import { CI_SEEDS, drawRun } from '../../../sandbox/explorer/draw.ts';
 
 const target = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { rehearseCommand } from '../../../cli/rehearse.ts';
+import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 
 describe('muster rehearse --explore', () => {
   afterEach(() => vi.restoreAllMocks());

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
-import { createInProcessPlayer } from '../../../cli/explore-pool.ts';
+import { createInProcessPlayer } from '../../../cli/rehearse/explore-pool.ts';
 import { parseRun } from '../../../sandbox/explorer/run.ts';
 
 /** Shrunk runs that once broke a rule, and runs with settings that CI's seeds do not draw. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { rehearseCommand } from '../../../cli/rehearse.ts';
+import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 
 async function rehearseChanged(source: string, args: string, change: (file: ReturnType<typeof parse>) => unknown) {
   const folder = mkdtempSync(join(tmpdir(), 'muster-misfit-'));

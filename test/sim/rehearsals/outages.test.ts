@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
-import { loadWithDirectTransport } from '../../../cli/explore-pool.ts';
-import { rehearseCommand } from '../../../cli/rehearse.ts';
+import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
+import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import { briefingOf, offeredScenarios } from '../../../sandbox/browser/briefings.ts';
 import type { OutageRow } from '../../../sandbox/outages/row.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';

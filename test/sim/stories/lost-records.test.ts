@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadWithDirectTransport } from '../../../cli/explore-pool.ts';
+import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { followDetach } from '../../../sandbox/explorer/people.ts';

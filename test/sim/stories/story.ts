@@ -1,5 +1,5 @@
 import { appendFileSync } from 'node:fs';
-import { loadWithDirectTransport } from '../../../cli/explore-pool.ts';
+import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { followDetach, People } from '../../../sandbox/explorer/people.ts';

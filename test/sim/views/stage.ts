@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { loadWithDirectTransport } from '../../../cli/explore-pool.ts';
+import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { CLOSURES, type Closure } from '../../../sandbox/application/admission.ts';
 import { withFront } from '../../../sandbox/explorer/closed-settings.ts';

@@ -1,4 +1,4 @@
-import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 
 /**
  * The scenarios to recommend first, in order. The list is longer than FIRST_COUNT, because the available scenarios

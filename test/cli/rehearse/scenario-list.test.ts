@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { formatScenarioList } from '../../cli/scenario-list.ts';
-import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
+import { formatScenarioList } from '../../../cli/rehearse/scenario-list.ts';
+import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 
 test('the scenario list shows each scenario once, beginning with ten recommended ones', () => {
   const scenarios = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS];

@@ -10,10 +10,10 @@ import { ECS } from '@aws-sdk/client-ecs';
 import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Audit } from '../../cli/audit/result.ts';
-import { TOOLS } from '../../scripts/tools.ts';
-import { Account, CREDENTIALS, HOME, STANDBY } from '../example/account.ts';
-import { MUSTER } from '../example/example.ts';
+import type { Audit } from '../../../cli/audit/result.ts';
+import { TOOLS } from '../../../scripts/tools.ts';
+import { Account, CREDENTIALS, HOME, STANDBY } from '../../example/account.ts';
+import { MUSTER } from '../../example/example.ts';
 
 type ClientOptions = ReturnType<Account['getOptions']>;
 
@@ -76,7 +76,7 @@ async function createBalancedService(options: ClientOptions): Promise<void> {
 /** Starts moto with both applications. Returns a function that runs a command in the folder. */
 async function openAccount(folder: string) {
   const base = { HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' };
-  const moto = spawn(TOOLS.python, ['-B', join(import.meta.dirname, '../example/serve.py')], {
+  const moto = spawn(TOOLS.python, ['-B', join(import.meta.dirname, '../../example/serve.py')], {
     env: { ...base, MOTO_EC2_LOAD_DEFAULT_AMIS: 'false' },
     stdio: ['pipe', 'pipe', 'ignore'],
   });

@@ -1,9 +1,9 @@
-import type { Config } from '../core/base/config/schema.ts';
-import { formatDuration } from '../core/base/units.ts';
-import { type Circumstances, NOTICE_MINUTES, REACT_MINUTES } from '../sandbox/outages/play.ts';
-import type { OutageRow } from '../sandbox/outages/row.ts';
-import type { Moment } from '../sandbox/outages/timeline.ts';
-import { FAILING_CALL_SHARE, formatReport, OUTAGE_MINUTES, type PastOutage } from '../sandbox/world/past-outages.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { formatDuration } from '../../core/base/units.ts';
+import { type Circumstances, NOTICE_MINUTES, REACT_MINUTES } from '../../sandbox/outages/play.ts';
+import type { OutageRow } from '../../sandbox/outages/row.ts';
+import type { Moment } from '../../sandbox/outages/timeline.ts';
+import { FAILING_CALL_SHARE, formatReport, OUTAGE_MINUTES, type PastOutage } from '../../sandbox/world/past-outages.ts';
 
 const WIDTH = 100;
 const BELOW_ROW = ' '.repeat(9);

@@ -1,9 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import type { Target } from '../sandbox/explorer/draw.ts';
-import { type LoadScenario, playRun, type RunResult } from '../sandbox/explorer/play.ts';
-import type { Run } from '../sandbox/explorer/run.ts';
-import { loadScenarioDeployment } from './artifacts.ts';
-import { V8_FLAGS } from './v8-flags.ts';
+import type { Target } from '../../sandbox/explorer/draw.ts';
+import { type LoadScenario, playRun, type RunResult } from '../../sandbox/explorer/play.ts';
+import type { Run } from '../../sandbox/explorer/run.ts';
+import { loadScenarioDeployment } from '../artifacts.ts';
+import { V8_FLAGS } from '../v8-flags.ts';
 
 export const loadWithDirectTransport: LoadScenario = (base, scenario) =>
   loadScenarioDeployment(base, scenario, 'direct');

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { readConfig } from '../../cli/config-file.ts';
-import { formatTableHead, formatTableNotes, formatTableRow } from '../../cli/outage-text.ts';
-import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { OutageRow } from '../../sandbox/outages/row.ts';
-import { PAST_OUTAGES } from '../../sandbox/world/past-outages.ts';
+import { readConfig } from '../../../cli/config-file.ts';
+import { formatTableHead, formatTableNotes, formatTableRow } from '../../../cli/rehearse/outage-text.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import type { OutageRow } from '../../../sandbox/outages/row.ts';
+import { PAST_OUTAGES } from '../../../sandbox/world/past-outages.ts';
 
 test('the table fits 100 columns with long names, and shows a broken rule in its row and in the note', async () => {
   const config = await readConfig('muster.yaml');

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { searchRuns } from '../../cli/explore-search.ts';
-import type { RunResult } from '../../sandbox/explorer/play.ts';
-import { PLAIN_ACT } from '../../sandbox/explorer/run.ts';
+import { searchRuns } from '../../../cli/rehearse/explore-search.ts';
+import type { RunResult } from '../../../sandbox/explorer/play.ts';
+import { PLAIN_ACT } from '../../../sandbox/explorer/run.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

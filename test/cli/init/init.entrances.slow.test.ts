@@ -2,11 +2,11 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Audit } from '../../cli/audit/result.ts';
-import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
-import { withEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
-import { serve } from './audit-servers.ts';
-import { type CliWorld, openCliWorld } from './world.ts';
+import type { Audit } from '../../../cli/audit/result.ts';
+import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
+import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
+import { serve } from '../audit-servers.ts';
+import { type CliWorld, openCliWorld } from '../world.ts';
 
 const REGIONS = ['--home', 'us-east-1', '--standby', 'us-west-2'];
 const NAMES = ['shop.example.com', 'api.example.org', 'admin.example.com'];

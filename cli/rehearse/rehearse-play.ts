@@ -1,19 +1,19 @@
-import type { Config } from '../core/base/config/schema.ts';
-import { withSlashCommand } from '../core/base/slash-command.ts';
-import { getStepRules } from '../core/engine/runner/steps.ts';
-import { renderReportHtml } from '../core/features/report/html.ts';
-import { runningOperation } from '../sandbox/rehearsal/actions.ts';
-import { readOperationReport } from '../sandbox/rehearsal/operation-report.ts';
-import { rehearse, START_MS, WARM_UP_MS } from '../sandbox/rehearsal/rehearse.ts';
-import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
-import { asSimulated } from '../sandbox/simulated-words.ts';
-import type { World } from '../sandbox/world/world.ts';
-import { loadScenarioDeployment } from './artifacts.ts';
-import type { SdkTransport } from './built.ts';
-import { writeWholeFile } from './files.ts';
-import { LiveView } from './live-view.ts';
-import { createProgressLine } from './progress-line.ts';
-import { formatElapsedClock, formatRehearsalReport } from './report-text.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { withSlashCommand } from '../../core/base/slash-command.ts';
+import { getStepRules } from '../../core/engine/runner/steps.ts';
+import { renderReportHtml } from '../../core/features/report/html.ts';
+import { runningOperation } from '../../sandbox/rehearsal/actions.ts';
+import { readOperationReport } from '../../sandbox/rehearsal/operation-report.ts';
+import { rehearse, START_MS, WARM_UP_MS } from '../../sandbox/rehearsal/rehearse.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
+import { asSimulated } from '../../sandbox/simulated-words.ts';
+import type { World } from '../../sandbox/world/world.ts';
+import { loadScenarioDeployment } from '../artifacts.ts';
+import type { SdkTransport } from '../built.ts';
+import { writeWholeFile } from '../files.ts';
+import { LiveView } from '../live-view.ts';
+import { createProgressLine } from '../progress-line.ts';
+import { formatElapsedClock, formatRehearsalReport } from '../report-text.ts';
 
 interface PlayOptions {
   readonly transport: SdkTransport;

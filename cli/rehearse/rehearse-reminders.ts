@@ -1,11 +1,11 @@
 import { parseArgs } from 'node:util';
-import { withSlashCommand } from '../core/base/slash-command.ts';
-import { formatCount } from '../core/base/units.ts';
-import { playReminders, type RemindersPlayed } from '../sandbox/reminders/play.ts';
-import { withHighestModes } from '../sandbox/world/modes.ts';
-import { loadArtifacts } from './artifacts.ts';
-import { loadSimulatedConfig, parseSeed, printIgnoredModes } from './simulated.ts';
-import { runWithUsageErrors, UsageError } from './usage.ts';
+import { withSlashCommand } from '../../core/base/slash-command.ts';
+import { formatCount } from '../../core/base/units.ts';
+import { playReminders, type RemindersPlayed } from '../../sandbox/reminders/play.ts';
+import { withHighestModes } from '../../sandbox/world/modes.ts';
+import { loadArtifacts } from '../artifacts.ts';
+import { loadSimulatedConfig, parseSeed, printIgnoredModes } from '../simulated.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 
 const USAGE = `usage: muster rehearse reminders [--config FILE] [--days N] [--seed N] [--json]
 

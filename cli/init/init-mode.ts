@@ -1,6 +1,6 @@
-import type { Mode } from '../core/base/mode.ts';
+import type { Mode } from '../../core/base/mode.ts';
+import { UsageError } from '../usage.ts';
 import type { InitQuestions } from './init-questions.ts';
-import { UsageError } from './usage.ts';
 
 export function requireMode(text: string): Mode {
   if (text === 'observe' || text === 'drill' || text === 'move') return text;

@@ -1,7 +1,7 @@
 import type { Interface } from 'node:readline/promises';
-import { shellQuote } from '../core/base/shell.ts';
-import { CANCELLED_EXIT_STATUS, promptUntilValid, readLine } from './prompt.ts';
-import { UsageError } from './usage.ts';
+import { shellQuote } from '../../core/base/shell.ts';
+import { CANCELLED_EXIT_STATUS, promptUntilValid, readLine } from '../prompt.ts';
+import { UsageError } from '../usage.ts';
 
 /** The questions of `muster init`. Each has a flag that answers it in advance. */
 export class InitQuestions {

@@ -1,27 +1,19 @@
 import { parseArgs } from 'node:util';
-import type { Config } from '../core/base/config/schema.ts';
-import { KIND_TRAITS, OPERATION_KINDS } from '../core/base/kinds.ts';
-import { findNearestWord } from '../core/base/nearest.ts';
-import { formatList } from '../core/engine/format/block-kit.ts';
-import { REPLICA_VERSIONS } from '../sandbox/explorer/setting-values.ts';
-import { type Scenario, withClosedBalancers } from '../sandbox/rehearsal/scenario.ts';
-import { listScenariosByKind } from '../sandbox/rehearsal/scenarios/by-kind.ts';
-import { createGroupScenario } from '../sandbox/rehearsal/scenarios/groups.ts';
-import { listIsolationScenarios } from '../sandbox/rehearsal/scenarios/isolation.ts';
-import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.ts';
-import { isExample, ownArmedScenarios, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
-import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../sandbox/rehearsal/scenarios.ts';
-import { listRoutedByHand, withHighestModes, withoutModes } from '../sandbox/world/modes.ts';
-import { exploreCommand, hasExploreFlag } from './explore.ts';
-import { requireWritableOutput } from './files.ts';
-import { withOwnStepAnswers } from './own-step-answers.ts';
-import { rehearseDetectCommand } from './rehearse-detect.ts';
-import { explainMisfit, formatExampleAdvice } from './rehearse-misfit.ts';
-import { rehearseNeedsCommand } from './rehearse-needs.ts';
-import { hasOutageFlag, rehearseOutageCommand } from './rehearse-outage.ts';
-import { playScenario } from './rehearse-play.ts';
-import { rehearseRemindersCommand } from './rehearse-reminders.ts';
-import { formatScenarioList } from './scenario-list.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { KIND_TRAITS, OPERATION_KINDS } from '../../core/base/kinds.ts';
+import { findNearestWord } from '../../core/base/nearest.ts';
+import { formatList } from '../../core/engine/format/block-kit.ts';
+import { REPLICA_VERSIONS } from '../../sandbox/explorer/setting-values.ts';
+import { type Scenario, withClosedBalancers } from '../../sandbox/rehearsal/scenario.ts';
+import { listScenariosByKind } from '../../sandbox/rehearsal/scenarios/by-kind.ts';
+import { createGroupScenario } from '../../sandbox/rehearsal/scenarios/groups.ts';
+import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
+import { LIVE_DRILL_SCENARIOS } from '../../sandbox/rehearsal/scenarios/live-drill.ts';
+import { isExample, ownArmedScenarios, ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
+import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
+import { listRoutedByHand, withHighestModes, withoutModes } from '../../sandbox/world/modes.ts';
+import { requireWritableOutput } from '../files.ts';
+import { withOwnStepAnswers } from '../own-step-answers.ts';
 import {
   CLOSED_HELP,
   chooseApplication,
@@ -31,8 +23,16 @@ import {
   parseSeed,
   printIgnoredModes,
   requireGroup,
-} from './simulated.ts';
-import { runWithUsageErrors, UsageError } from './usage.ts';
+} from '../simulated.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
+import { exploreCommand, hasExploreFlag } from './explore.ts';
+import { rehearseDetectCommand } from './rehearse-detect.ts';
+import { explainMisfit, formatExampleAdvice } from './rehearse-misfit.ts';
+import { rehearseNeedsCommand } from './rehearse-needs.ts';
+import { hasOutageFlag, rehearseOutageCommand } from './rehearse-outage.ts';
+import { playScenario } from './rehearse-play.ts';
+import { rehearseRemindersCommand } from './rehearse-reminders.ts';
+import { formatScenarioList } from './scenario-list.ts';
 
 const REHEARSED_KINDS: readonly string[] = OPERATION_KINDS.filter((kind) => kind !== 'self-test' && kind !== 'unfence');
 

@@ -1,11 +1,11 @@
 import { parseArgs } from 'node:util';
-import { formatCount } from '../core/base/units.ts';
-import { LOSSES } from '../sandbox/watch/losses.ts';
-import { type BlipsPlayed, type Detection, playBlips, playLosses } from '../sandbox/watch/play.ts';
-import { withHighestModes } from '../sandbox/world/modes.ts';
-import { loadArtifacts } from './artifacts.ts';
-import { CLOSED_HELP, chooseApplication, loadSimulatedConfig, parseClosure, printIgnoredModes } from './simulated.ts';
-import { runWithUsageErrors, UsageError } from './usage.ts';
+import { formatCount } from '../../core/base/units.ts';
+import { LOSSES } from '../../sandbox/watch/losses.ts';
+import { type BlipsPlayed, type Detection, playBlips, playLosses } from '../../sandbox/watch/play.ts';
+import { withHighestModes } from '../../sandbox/world/modes.ts';
+import { loadArtifacts } from '../artifacts.ts';
+import { CLOSED_HELP, chooseApplication, loadSimulatedConfig, parseClosure, printIgnoredModes } from '../simulated.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 
 const USAGE = `usage: muster rehearse detect [--config FILE] [--app NAME] [--seeds N] [--days N] [--json]
 

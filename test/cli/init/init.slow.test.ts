@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { initWithTerminal } from '../../cli/init.ts';
-import { parseConfig } from '../../core/config/parse.ts';
-import { buildPackage } from '../../scripts/build-cli.ts';
-import { type CliWorld, openCliWorld } from './world.ts';
+import { initWithTerminal } from '../../../cli/init/init.ts';
+import { parseConfig } from '../../../core/config/parse.ts';
+import { buildPackage } from '../../../scripts/build-cli.ts';
+import { type CliWorld, openCliWorld } from '../world.ts';
 
 const REGIONS = ['--home', 'us-east-1', '--standby', 'us-west-2'];
 const SLACK = ['--team', 'T0MUSTER1', '--channel', 'C0INCIDENT'];

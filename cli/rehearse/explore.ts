@@ -1,16 +1,24 @@
 import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { detectEncoding } from '../core/base/config/decode.ts';
-import { findNearestWord } from '../core/base/nearest.ts';
-import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../sandbox/explorer/draw.ts';
-import { playRun } from '../sandbox/explorer/play.ts';
-import { RULES } from '../sandbox/explorer/rules/judge.ts';
-import { compactRun, parseRun, type Run } from '../sandbox/explorer/run.ts';
-import { formatTimeline } from '../sandbox/explorer/timeline.ts';
-import { RULES as INVARIANTS } from '../sandbox/rehearsal/invariants/rules.ts';
-import { withoutModes } from '../sandbox/world/modes.ts';
-import { loadBundles } from './built.ts';
+import { detectEncoding } from '../../core/base/config/decode.ts';
+import { findNearestWord } from '../../core/base/nearest.ts';
+import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../../sandbox/explorer/draw.ts';
+import { playRun } from '../../sandbox/explorer/play.ts';
+import { RULES } from '../../sandbox/explorer/rules/judge.ts';
+import { compactRun, parseRun, type Run } from '../../sandbox/explorer/run.ts';
+import { formatTimeline } from '../../sandbox/explorer/timeline.ts';
+import { RULES as INVARIANTS } from '../../sandbox/rehearsal/invariants/rules.ts';
+import { withoutModes } from '../../sandbox/world/modes.ts';
+import { loadBundles } from '../built.ts';
+import {
+  chooseApplication,
+  differsFromExample,
+  loadSimulatedConfig,
+  parseSeed,
+  printIgnoredModes,
+} from '../simulated.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 import {
   createInProcessPlayer,
   forkPlayer,
@@ -20,14 +28,6 @@ import {
   playRunsForParent,
 } from './explore-pool.ts';
 import { searchRuns } from './explore-search.ts';
-import {
-  chooseApplication,
-  differsFromExample,
-  loadSimulatedConfig,
-  parseSeed,
-  printIgnoredModes,
-} from './simulated.ts';
-import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse --explore N [--config FILE] [--app NAME] [--seed N] [--json]
        muster rehearse --tell RUN [--config FILE] [--app NAME]

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { InitQuestions } from '../../cli/init-questions.ts';
-import { CANCELLED_EXIT_STATUS } from '../../cli/prompt.ts';
+import { InitQuestions } from '../../../cli/init/init-questions.ts';
+import { CANCELLED_EXIT_STATUS } from '../../../cli/prompt.ts';
 
 test('on Ctrl-C, init prints a command that resumes with the answers given so far', async () => {
   onTestFinished(() => void vi.restoreAllMocks());

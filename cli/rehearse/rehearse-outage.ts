@@ -1,13 +1,16 @@
 import { parseArgs } from 'node:util';
-import type { ApplicationConfig } from '../core/base/config/schema.ts';
-import { SIDES, type Side } from '../core/base/side.ts';
-import { playRun } from '../sandbox/explorer/play.ts';
-import { buildOutageRun } from '../sandbox/outages/play.ts';
-import { buildRow, type OutageRow } from '../sandbox/outages/row.ts';
-import { listMoments } from '../sandbox/outages/timeline.ts';
-import { withoutModes } from '../sandbox/world/modes.ts';
-import { OUTAGE_MINUTES, PAST_OUTAGES, type PastOutage } from '../sandbox/world/past-outages.ts';
-import { AS_CONFIGURED } from '../sandbox/world/seed.ts';
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { SIDES, type Side } from '../../core/base/side.ts';
+import { playRun } from '../../sandbox/explorer/play.ts';
+import { buildOutageRun } from '../../sandbox/outages/play.ts';
+import { buildRow, type OutageRow } from '../../sandbox/outages/row.ts';
+import { listMoments } from '../../sandbox/outages/timeline.ts';
+import { withoutModes } from '../../sandbox/world/modes.ts';
+import { OUTAGE_MINUTES, PAST_OUTAGES, type PastOutage } from '../../sandbox/world/past-outages.ts';
+import { AS_CONFIGURED } from '../../sandbox/world/seed.ts';
+import { createProgressLine } from '../progress-line.ts';
+import { chooseApplication, loadSimulatedConfig, parseSeed, printIgnoredModes } from '../simulated.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { loadWithDirectTransport } from './explore-pool.ts';
 import {
   formatOutageTimeline,
@@ -17,9 +20,6 @@ import {
   listNoteSentences,
   listRemarks,
 } from './outage-text.ts';
-import { createProgressLine } from './progress-line.ts';
-import { chooseApplication, loadSimulatedConfig, parseSeed, printIgnoredModes } from './simulated.ts';
-import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse --outage NAME|all [--hits home|standby] [--asleep] [--config FILE] [--app NAME] [--seed N] [--json]
 

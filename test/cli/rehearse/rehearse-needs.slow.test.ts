@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { rehearseNeedsCommand } from '../../cli/rehearse-needs.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { isNamedInPlan, type Needs } from '../../sandbox/needs/needs.ts';
-import { planned } from '../core/fixture.ts';
+import { rehearseNeedsCommand } from '../../../cli/rehearse/rehearse-needs.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { isNamedInPlan, type Needs } from '../../../sandbox/needs/needs.ts';
+import { planned } from '../../core/fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

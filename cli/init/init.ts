@@ -1,13 +1,13 @@
 import type { Interface } from 'node:readline/promises';
 import { parseArgs } from 'node:util';
 import * as v from 'valibot';
-import { DeploymentSchema } from '../core/base/config/deployment.ts';
-import { ConfigSchema } from '../core/base/config/schema.ts';
-import { isPlaceholderSlackId } from '../core/base/placeholders.ts';
-import { shellQuote } from '../core/base/shell.ts';
-import { findProfileRegion } from './access/sign-in.ts';
-import { writeCdkFileIfMissing } from './cdk-file.ts';
-import type { ApplicationDraft } from './discover/application-draft.ts';
+import { DeploymentSchema } from '../../core/base/config/deployment.ts';
+import { ConfigSchema } from '../../core/base/config/schema.ts';
+import { isPlaceholderSlackId } from '../../core/base/placeholders.ts';
+import { shellQuote } from '../../core/base/shell.ts';
+import { findProfileRegion } from '../access/sign-in.ts';
+import { writeCdkFileIfMissing } from '../cdk-file.ts';
+import type { ApplicationDraft } from '../discover/application-draft.ts';
 import {
   checkCredentials,
   type DiscoveryResult,
@@ -15,16 +15,14 @@ import {
   listStateFiles,
   readKeptDrafts,
   renderDiscovery,
-} from './discover/discover.ts';
-import { claimUniqueName, toConfigKey } from './discover/names.ts';
-import type { ApproverAnswer, InitAnswers } from './discover/write/write.ts';
-import { hasAuroraDatabase } from './discover/write/write-application.ts';
-import { writeDraftConfigFile } from './discover/write/write-draft.ts';
-import { findIdentityProblem } from './discover/write/write-for-init.ts';
-import { exists, requireWritableOutput } from './files.ts';
-import { promptForMode, requireMode } from './init-mode.ts';
-import { InitQuestions } from './init-questions.ts';
-import { formatPersonPlaceholder, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
+} from '../discover/discover.ts';
+import { claimUniqueName, toConfigKey } from '../discover/names.ts';
+import type { ApproverAnswer, InitAnswers } from '../discover/write/write.ts';
+import { hasAuroraDatabase } from '../discover/write/write-application.ts';
+import { writeDraftConfigFile } from '../discover/write/write-draft.ts';
+import { findIdentityProblem } from '../discover/write/write-for-init.ts';
+import { exists, requireWritableOutput } from '../files.ts';
+import { formatPersonPlaceholder, SLACK_ID_PLACEHOLDERS } from '../placeholders.ts';
 import {
   CANCELLED_EXIT_STATUS,
   isYes,
@@ -32,9 +30,11 @@ import {
   promptUntilValid,
   readLine,
   withOpenTerminal,
-} from './prompt.ts';
-import { createSlackCallerFromEnv, isSlackId, parsePastedId, resolveSlackId } from './slack-ids.ts';
-import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErrors, UsageError } from './usage.ts';
+} from '../prompt.ts';
+import { createSlackCallerFromEnv, isSlackId, parsePastedId, resolveSlackId } from '../slack-ids.ts';
+import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErrors, UsageError } from '../usage.ts';
+import { promptForMode, requireMode } from './init-mode.ts';
+import { InitQuestions } from './init-questions.ts';
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]

@@ -1,12 +1,12 @@
 import { relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Config } from '../core/base/config/schema.ts';
-import { quoteIfNeeded } from '../core/base/shell.ts';
-import { formatList } from '../core/engine/format/block-kit.ts';
-import { InvalidConfigError } from '../infra/config-file.ts';
-import { resolvePackagePath } from '../infra/package-path.ts';
-import { loadConfigOrExample } from './artifacts.ts';
-import { UsageError } from './usage.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { quoteIfNeeded } from '../../core/base/shell.ts';
+import { formatList } from '../../core/engine/format/block-kit.ts';
+import { InvalidConfigError } from '../../infra/config-file.ts';
+import { resolvePackagePath } from '../../infra/package-path.ts';
+import { loadConfigOrExample } from '../artifacts.ts';
+import { UsageError } from '../usage.ts';
 
 export const formatExampleAdvice = (kind: string, name: string): string =>
   `To play it on the example, run: npx --no-install muster rehearse ${kind} --scenario ${name} --config ${quoteIfNeeded(relative('.', resolvePackagePath('muster.yaml')))}`;

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
-import { formatNeeds, measureNeeds } from '../sandbox/needs/needs.ts';
-import { withoutModes } from '../sandbox/world/modes.ts';
-import { loadArtifacts } from './artifacts.ts';
-import { chooseApplication, loadSimulatedConfig, parseSeed, printIgnoredModes } from './simulated.ts';
-import { runWithUsageErrors } from './usage.ts';
+import { formatNeeds, measureNeeds } from '../../sandbox/needs/needs.ts';
+import { withoutModes } from '../../sandbox/world/modes.ts';
+import { loadArtifacts } from '../artifacts.ts';
+import { chooseApplication, loadSimulatedConfig, parseSeed, printIgnoredModes } from '../simulated.ts';
+import { runWithUsageErrors } from '../usage.ts';
 
 const USAGE = `usage: muster rehearse needs [--config FILE] [--app NAME] [--seed N] [--json]
 

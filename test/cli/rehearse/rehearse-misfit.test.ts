@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { loadConfigOrExample } from '../../cli/artifacts.ts';
-import { explainMisfit } from '../../cli/rehearse-misfit.ts';
-import { InvalidConfigError } from '../../infra/config-file.ts';
+import { loadConfigOrExample } from '../../../cli/artifacts.ts';
+import { explainMisfit } from '../../../cli/rehearse/rehearse-misfit.ts';
+import { InvalidConfigError } from '../../../infra/config-file.ts';
 
 const example = await loadConfigOrExample();
 const changed = { ...example, paging: undefined };

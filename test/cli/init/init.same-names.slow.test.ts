@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import { runAudit } from '../../cli/audit/run.ts';
-import { withSameNames } from '../../sandbox/explorer/database-settings.ts';
-import { removeGuardAfterEach, stubEnvironment } from './audit-servers.ts';
-import { openCliWorld } from './world.ts';
+import { runAudit } from '../../../cli/audit/run.ts';
+import { withSameNames } from '../../../sandbox/explorer/database-settings.ts';
+import { removeGuardAfterEach, stubEnvironment } from '../audit-servers.ts';
+import { openCliWorld } from '../world.ts';
 
 const [home, standby] = ['us-east-1', 'us-west-2'];
 
