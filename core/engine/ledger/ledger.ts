@@ -129,7 +129,7 @@ export interface EventData {
     /** True if sending this stage's page has failed before. */
     readonly isRetry?: true;
   };
-  /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (armed.ts). */
+  /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (core/engine/approvals/armed.ts). */
   'armed-announced': { readonly via: 'slack' | 'page'; readonly at: string };
   'step-started': { readonly step: StepId; readonly region: string };
   /** Written before a step makes a change, together with the resource's previous state. */
@@ -159,7 +159,7 @@ export interface EventData {
   'step-accepted': { readonly step: StepId; readonly act: Act; readonly before?: unknown };
   /** AWS accepted the call and later cancelled it, so the old state is back. */
   'step-cancelled': { readonly step: StepId; readonly act: Act; readonly why: string };
-  /** The progress of a waiting step. Written periodically (pace.ts) to show people that the step is still polling. */
+  /** The progress of a waiting step. Written periodically (core/engine/runner/pace.ts) to show people that the step is still polling. */
   'step-looked': {
     readonly step: StepId;
     readonly says: string;
@@ -211,7 +211,7 @@ export interface EventData {
     readonly isQuestion?: true;
     /**
      * Set if the obstacle may pass. It is gone when the step's function runs, when KMS answers, or when the step sees
-     * that it can go on. resume.ts decides whether the pause then ends.
+     * that it can go on. core/engine/runner/resume.ts decides whether the pause then ends.
      */
     readonly endsWith?: 'function' | 'kms' | 'observation';
     /** The step is stalled but keeps retrying during the pause. If it succeeds, the pause ends. */
@@ -257,7 +257,7 @@ export interface EventData {
    */
   'intent-met': { readonly workers?: Adjustments };
   /**
-   * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork` (fence/decide.ts)
+   * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork` (core/engine/fence/decide.ts)
    * changes.
    */
   'fence-observed': {
@@ -275,7 +275,7 @@ export interface EventData {
   /** During a planned move, a region was lost or answers again (`isRegionLost` in core/plan/placement/placement.ts). */
   'region-observed': { readonly region: string; readonly isLost: boolean };
   /**
-   * The number of running operations, rounded up to a power of two. Written on large changes (pace.ts). Without this
+   * The number of running operations, rounded up to a power of two. Written on large changes (core/engine/runner/pace.ts). Without this
    * event, the count is 1.
    */
   'operations-counted': { readonly inFlight: number };

@@ -1,6 +1,6 @@
 import type { FailureCause } from '../../base/observed.ts';
 
-/** A remark by a step or by the reconciler. `format/notes.ts` turns it into words. */
+/** A remark by a step or by the reconciler. `core/engine/format/notes.ts` turns it into words. */
 export type Note =
   /** The step was called without the approvals that it needs. */
   | { readonly kind: 'not-approved' }

@@ -28,7 +28,7 @@ export function proposeMethod(
 ): Proposal {
   if (verdict === 'healthy') return 'switchover';
   if (verdict === 'lost') return 'failover';
-  // The application's endpoint is healthy if 9 of 10 checks pass (checks.ts).
+  // The application's endpoint is healthy if 9 of 10 checks pass (core/plan/health/checks.ts).
   const areUsersServed =
     parts.frontDoor === 'healthy' && parts.capacity !== 'lost' && (!write?.known || write.value.isAccepted);
   if (replication === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';

@@ -49,7 +49,7 @@ export interface Topology {
   /** `undefined`: the application has no database. */
   readonly database: Observed<DatabaseObserved> | undefined;
   /**
-   * The database as RDS in home reports it, with the sides exchanged as for a failback (direction.ts). `standbyCluster`
+   * The database as RDS in home reports it, with the sides exchanged as for a failback (core/plan/direction.ts). `standbyCluster`
    * and the lag are therefore home's. Absent if the plan does not need it.
    */
   readonly homeDatabase?: Observed<DatabaseObserved>;

@@ -16,12 +16,12 @@ import { reworded } from '../reworded.ts';
 const rewording: Plugin = {
   name: 'rewording',
   setup({ onLoad }) {
-    onLoad({ filter: /[\\/]core[\\/]engine[\\/]chain\.ts$/ }, async ({ path }) => {
+    onLoad({ filter: /[\\/]core[\\/]engine[\\/]ledger[\\/]chain\.ts$/ }, async ({ path }) => {
       const source = await readFile(path, 'utf8');
       const contents = source.replace('export function createNextEvent(', 'function worded(');
       if (contents === source) throw new Error('core/engine/ledger/chain.ts has no function createNextEvent');
       const ours = `
-        import { reworded } from '../../test/sim/reworded.ts';
+        import { reworded } from '../../../test/sim/reworded.ts';
         export const createNextEvent: typeof worded = (stream, last, event, id, at) =>
           worded(stream, last, reworded(event), id, at);
       `;

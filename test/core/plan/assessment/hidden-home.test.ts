@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
+import { isHomeOutOfSight } from '../../../../core/plan/assessment/hidden-home.ts';
 import { CLOSED_CODE } from '../../../../core/plan/health/closed.ts';
 import { evaluateHomeSamples, type Probe } from '../../../../core/plan/placement/home.ts';
 import { getRegionPlacement, type Placement } from '../../../../core/plan/placement/placement.ts';
@@ -62,6 +63,7 @@ test.each<[string, readonly Placement[], Partial<Topology>]>([
 });
 
 test('a hidden home is only a warning if nothing speaks against the move', () => {
+  expect([ANSWERING, OUT_OF_SIGHT].map((placement) => isHomeOutOfSight(app, placement))).toEqual([false, true]);
   const facts = planFacts([ANSWERING], {});
   expect(facts.stay).toBeUndefined();
   expect(facts.warnings?.join()).toContain('us-east-1 may still run');

@@ -4,6 +4,7 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import { type ReadAws, ReadError } from '../../../../core/checks/check.ts';
 import { listMinimumsToRelease } from '../../../../core/engine/held-minimums.ts';
 import { sampleFleetLoad } from '../../../../core/features/readiness/load.ts';
+import { formatServiceGrowth } from '../../../../core/plan/capacity/load.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { planAgain } from '../../../../lambdas/steps/plan-again.ts';
 import { scaleOut } from '../../../../lambdas/steps/scale-out/step.ts';
@@ -41,6 +42,7 @@ describe('the task count of a plan', () => {
   ])('the planned task count is determined by %s', (_, change, count, notice) => {
     const { plan: made, facts } = plan(change);
     expect(made.capacity[0]).toEqual({ service: 'web', min: count, desired: count, max: 24 });
+    expect(facts.load?.grown.map(formatServiceGrowth).join()).toContain(`web: ${count} tasks`);
     expect(facts.notices).toContain(notice);
     expect(facts.warnings?.includes(notice)).toBe(notice.includes('capped'));
   });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { summarizeRecordSet } from '../../../core/aws/record-sets.ts';
-import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { known, unknown } from '../../../core/base/observed.ts';
-import { areUsersInStandby } from '../../../core/plan/placement/promoted.ts';
-import type { Topology } from '../../../core/plan/placement/topology.ts';
-import { config, topology } from '../fixture.ts';
+import { summarizeRecordSet } from '../../../../core/aws/record-sets.ts';
+import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
+import { known, unknown } from '../../../../core/base/observed.ts';
+import { areUsersInStandby } from '../../../../core/plan/placement/promoted.ts';
+import type { Topology } from '../../../../core/plan/placement/topology.ts';
+import { config, topology } from '../../fixture.ts';
 
 const { blog } = config().applications;
 if (blog?.traffic.strategy !== 'record')
