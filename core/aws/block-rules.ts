@@ -59,9 +59,11 @@ export function planBlockRules(
     const why = `target group ${sharedGroup} of listener ${listenerArn} also serves ${neighbours.get(sharedGroup)}`;
     return toBlockedPlan(`${why}: give each application its own`);
   }
+
   const otherGroups = [...allGroups].filter((group) => !ownTargetGroups.includes(group));
   const isSoleGroupAssumedOurs = ownTargetGroups.length === 0 && allGroups.size === 1;
   if (otherGroups.length === 0 || isSoleGroupAssumedOurs) return planCatchAllRule(listenerArn, rules);
+
   const ownRules = forwardingRules.filter(({ targetGroups }) =>
     targetGroups.some((group) => ownTargetGroups.includes(group)),
   );
@@ -69,6 +71,7 @@ export function planBlockRules(
     const why = `listener ${listenerArn} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
     return toBlockedPlan(`${why}: name them in services[].home.targetGroupArn`);
   }
+
   const mixedRule = ownRules.find(({ targetGroups }) => targetGroups.some((group) => !ownTargetGroups.includes(group)));
   if (mixedRule !== undefined) {
     const ownersText = formatOwners(mixedRule.targetGroups, neighbours);
@@ -76,6 +79,7 @@ export function planBlockRules(
       `rule ${mixedRule.priority ?? 'default'} of listener ${listenerArn} leads to ${ownersText} too: split it`,
     );
   }
+
   const missingRules: BlockRule[] = [];
   for (const rule of ownRules) {
     const result = planBlockRuleBefore(listenerArn, rule, {

@@ -70,6 +70,7 @@ export async function listSimulatedDenials(
     schema: Simulation,
     ...(ifMissing && { ifMissing }),
   });
+
   return arns.flatMap((arn) =>
     evaluations.flatMap((evaluation) => {
       // IAM returns either one result per action with nested resource results, or one result per resource. Handle both.
@@ -78,6 +79,7 @@ export async function listSimulatedDenials(
       if (ownResult === undefined && name !== arn && arns.includes(name)) return [];
       const decision = ownResult?.EvalResourceDecision ?? EvalDecision;
       if (decision === 'allowed') return [];
+
       const details = { ...evaluation, ...ownResult };
       return {
         arn,

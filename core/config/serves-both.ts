@@ -43,6 +43,7 @@ function listObstacles(app: ApplicationConfig): readonly KeyProblem[] {
   const routing = 'routing' in traffic ? traffic.routing : undefined;
   const reject = (isWrong: boolean, path: KeyProblem['path'], value: unknown, fix: string): readonly KeyProblem[] =>
     isWrong ? [{ path, value, fix: `${fix}. Or remove 'serves: both'` }] : [];
+
   return [
     ...reject(
       !canRouteToBoth(traffic),

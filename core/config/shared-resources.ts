@@ -64,6 +64,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
       }),
     ),
   );
+
   const fenceListeners = (fence?.listeners ?? []).map(
     (name, index): ResourceReference => ({
       kind: 'listener',
@@ -72,6 +73,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
       path: ['fence', 'listeners', index],
     }),
   );
+
   const targetGroups = services.flatMap((service, index) =>
     SIDES.flatMap((side): ResourceReference[] => {
       const name = service[side].targetGroupArn;
@@ -90,6 +92,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
             path: ['listener', 'activeTargetGroupArn'],
           },
         ];
+
   return [...balancers, ...fenceListeners, ...targetGroups, ...activeTargetGroups];
 }
 

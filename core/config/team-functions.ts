@@ -34,6 +34,7 @@ export function listTeamFunctions(app: ApplicationConfig): readonly TeamFunction
     describe(observe, side, [...path, 'function', 'observe'], 'observe'),
     describe(set, side, [...path, 'function', 'set'], modeToSet),
   ];
+
   const { services, switches = [], traffic, steps, drill } = app;
   return [
     ...services.flatMap((service, index) =>

@@ -27,9 +27,9 @@ async function hasCname(read: ReadAws, HostedZoneId: string, name: string): Prom
 }
 
 /**
- * Warns if the internet asks none of the hosted zone's servers for a name of the application. `listedServers` are the
- * zone's own NS records. The result is never a failure or unknown: those would hold an armed promote, which a copy of
- * the zone may follow.
+ * Warns if resolvers query none of the hosted zone's servers for a name of the application. `listedServers` are the
+ * zone's own NS records. The result is never a failure or unknown, because those would block an armed promote, and
+ * users may still follow a move if the other servers copy the zone.
  */
 export async function checkDelegation(
   { app: { traffic }, read, findDelegations, entranceKey = 'traffic' }: CheckContext,
@@ -38,6 +38,7 @@ export async function checkDelegation(
 ): Promise<readonly CheckOutcome[]> {
   const { Name, Config } = await readHostedZone(read, zoneId, entranceKey);
   if (findDelegations === undefined || Config.PrivateZone) return [];
+
   const zoneName = normalizeHostName(Name);
   const idPrefix = formatFindingId({ kind: 'delegation', subject: `${zoneId} ` });
   const unanswered = [markNotChecked(`which name servers resolvers query for ${zoneName}`), skip(idPrefix)];
@@ -49,6 +50,7 @@ export async function checkDelegation(
       schema: AssignedServersSchema,
     });
     const ownServers = [...listedServers, ...DelegationSet.NameServers.map(normalizeHostName)];
+
     // The servers of a parent zone prove nothing, because the query for the zone itself may have timed out.
     const delegations = (await findDelegations(name)).filter(({ zone }) => `.${zone}`.endsWith(`.${zoneName}`));
     for (const { zone, servers } of delegations) {
@@ -63,6 +65,7 @@ export async function checkDelegation(
     }
     return unanswered;
   });
+
   return outcomes.flatMap((outcome) =>
     outcome.verdict === 'pass' || outcome.verdict === 'warn' ? outcome : unanswered,
   );

@@ -70,6 +70,7 @@ export async function checkSwitchFunctions(
       effect: 'failback.sh and force-home.sh would stop',
     })),
   ];
+
   const missingOutcomes = await Promise.all(
     places.map(async ({ name, region, report, effect }) => {
       const request = {
@@ -84,6 +85,7 @@ export async function checkSwitchFunctions(
         : [];
     }),
   );
+
   const oneNameText = `${key} has one function for observe and set, so roles that only read could set the switch`;
   const oneNameFix = 'deploy the code under a second name that refuses `do: "set"`, and write that name as observe';
   return [

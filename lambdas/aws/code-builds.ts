@@ -62,11 +62,13 @@ export function createBuildClient(region: string, options: ClientOptions): Build
       .map(toBuildObservation)
       .toSorted((a, b) => ((a.startedAt ?? '') < (b.startedAt ?? '') ? 1 : -1));
   };
+
   return {
     list: async (key) => {
       const result = await tryCall(listBuilds(key));
       return toObserved(result);
     },
+
     start: async ({ project, operation, purpose }, attemptNumber, variables = {}) => {
       const allVariables = { ...variables, [BUILD_OPERATION_VARIABLE]: operation, [BUILD_PURPOSE_VARIABLE]: purpose };
       await codeBuild.send(
@@ -81,6 +83,7 @@ export function createBuildClient(region: string, options: ClientOptions): Build
         }),
       );
     },
+
     readLogTail: async ({ logLocation }, lineCount) => {
       if (logLocation === undefined) return known([]);
       const { group: logGroupName, stream: logStreamName } = logLocation;

@@ -29,6 +29,7 @@ export function respondToCloudFormation(url: string, answer: object): Promise<vo
         response.on('error', reject);
       },
     );
+
     const timer = setTimeout(() => {
       httpRequest.destroy(new Error('CloudFormation did not take the answer within 10 s'));
     }, 10_000);
@@ -36,6 +37,7 @@ export function respondToCloudFormation(url: string, answer: object): Promise<vo
       clearTimeout(timer);
       reject(error);
     });
+
     httpRequest.end(body);
   });
 }

@@ -44,6 +44,7 @@ export async function readRegionCapabilities(
     ),
     rds.send(new DescribeAccountAttributesCommand({})),
   ]);
+
   return {
     parameterGroupFamily: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,
     versionOffer: versions.DBEngineVersions?.[0] ?? {},

@@ -45,6 +45,7 @@ export async function observeStores(
     from: getBestEffortOptions(app, sourceTimeout_ms),
     to: getClientOptions(app, targetRetry),
   };
+
   const { from } = direction;
   const startMetricsRead = (side: 'from' | 'to', getSelectors: (store: StoreConfig) => readonly SeriesSelector[]) => {
     const pendingSeries = tryCall(
@@ -53,6 +54,7 @@ export async function observeStores(
     return (index: number) =>
       pendingSeries.then((result) => (result.ok ? known(result.value[index] ?? []) : toObserved<never>(result)));
   };
+
   const createFailureSelector = (bucket: BucketConfig): SeriesSelector =>
     createFailedCopiesSelector(getReplicationPair(bucket, app, from), now_ms, failedCopiesSince_ms);
   const getTableMetrics = startMetricsRead('from', (store) =>
@@ -64,6 +66,7 @@ export async function observeStores(
   const getDestinationMetrics = startMetricsRead('to', (store) =>
     store.kind === 's3-bucket' ? listBucketSeriesSelectors(getReplicationPair(store, app, from)) : [],
   );
+
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const pair = getReplicationPair(store, app, from);
     const sourceContext = { app, region: from, clientOptions: clientOptions.from, now_ms };
@@ -76,6 +79,7 @@ export async function observeStores(
     ]);
     return { kind: 's3-bucket', ...source, metrics: lags.known ? known(groupMetricsByRule(lags.value)) : lags };
   };
+
   const waitBudget = startWaitBudget(deadline_ms - now_ms);
   const timeoutObservation = unknown(formatNoAnswer(waitBudget.limit_ms));
   return Promise.all(

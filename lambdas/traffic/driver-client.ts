@@ -75,6 +75,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
   const observeSwitch = () => driver.observe(getSwitchStepOptions(app));
   const isAsPlanned = (observation: SwitchObserved, { dials }: UserMove): boolean =>
     dials ? areDialsEqual(dials, observation.dials) : leadsOnlyTo(observation, app.standby);
+
   return {
     observe: async (move, progress) => {
       const result = await tryCall(observeSwitch());
@@ -84,6 +85,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
           ? createBlockedSwitchState(`${why}: correct that`)
           : createWaitingState(why);
       }
+
       const observation = result.value;
       if (isAsPlanned(observation, move)) {
         const unhealthy = findUnhealthyRegion(observation, app.standby);
@@ -91,6 +93,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
         const waitReason = formatUnhealthyTarget(app, await listGroupsAtFault(app, unhealthy));
         return { ...DONE_SWITCH_STATE, waitReason, isStalled: true };
       }
+
       const fault = findSwitchFault(observation);
       if (fault !== undefined) return createBlockedSwitchState(fault);
       const change =
@@ -101,6 +104,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
         ? createWaitingState(`the traffic switch still leads to ${formatLeadsTo(observation)}`)
         : createPendingSwitchState(change);
     },
+
     observeEarlySwitch: async () => createBlockedSwitchState('a switch driver moves no users early'),
     routeHome: () => driver.set({ from: app.standby, to: app.home }, getSwitchStepOptions(app)),
     preview: async (sets, move) => previewWithUnchangedSets(sets, traffic, move),
@@ -108,6 +112,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
       isSameResource(resource, { kind: 'switch', name: TRAFFIC_SWITCH_NAME })
         ? driver.observe(getBestEffortOptions(app, timeout_ms)).then((seen) => formatLike(after, seen, app))
         : undefined,
+
     reversalDetector: {
       subject: 'the traffic switch',
       findReversal: async (move) => {

@@ -122,6 +122,7 @@ export function adaptExample(example: string, root: Mapping, path: KeyPath): str
   const isInApp = path[0] === 'applications' && path.length > 1;
   const appName = isInApp ? String(path[1]) : 'shop';
   const app = isInApp ? getIn(root, path.slice(0, 2)) : apps[0];
+
   const findText = (...keys: string[]): string | undefined =>
     [getIn(app, keys)].find((value) => typeof value === 'string');
   const findRegion = (side: Side): string | undefined =>
@@ -130,6 +131,7 @@ export function adaptExample(example: string, root: Mapping, path: KeyPath): str
     );
   const findCount = (key: string): number | undefined =>
     [getIn(root, [...path, key])].find((value) => typeof value === 'number');
+
   const home = findRegion('home') ?? (findRegion('standby') === 'us-east-1' ? 'us-west-2' : 'us-east-1');
   const values: Mapping = {
     home,
@@ -154,5 +156,6 @@ export function adaptExample(example: string, root: Mapping, path: KeyPath): str
     desired: findCount('min') ?? Math.min(2, findCount('max') ?? 2),
     max: Math.max(6, findCount('desired') ?? 0),
   };
+
   return example.replace(/<(\w+)>/g, (_, name: string) => String(values[name]));
 }

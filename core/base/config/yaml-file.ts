@@ -39,26 +39,31 @@ const MAX_ALIASES = 10_000;
 export function parseYamlFile(text: string): Result<YamlFile, readonly ConfigProblem[]> {
   const exceededLimit = findExceededYamlLimit(text);
   if (exceededLimit !== undefined) return toFailure(exceededLimit.line, exceededLimit.fix);
+
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, uniqueKeys: false, merge: true });
   const findNodeLine = (node: unknown): number | undefined => {
     const offset = isNode(node) ? node.range?.[0] : undefined;
     return offset === undefined ? undefined : lineCounter.linePos(offset).line;
   };
+
   // Report only the first error, because it causes the later ones.
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) {
     const { line, fix } = explainYamlError(error, text);
     return toFailure(line, `this is not YAML: ${fix}`);
   }
+
   const aliasProblems = checkAliases(document, findNodeLine);
   if (aliasProblems.length > 0) return { ok: false, failure: aliasProblems };
+
   try {
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
     if (value === null) return toFailure(undefined, "the file is empty: 'npx --no-install muster init' writes one");
     if (!isMapping(value))
       return toFailure(undefined, "write a mapping of keys, as 'npx --no-install muster init' does");
     if (isNestedTooDeep(value)) return toFailure(undefined, TOO_DEEP_FIX);
+
     const file: YamlFile = {
       value,
       problems: checkDuplicateKeys(document.contents, findNodeLine),

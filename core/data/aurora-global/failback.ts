@@ -61,9 +61,11 @@ function planForHomeState(
         return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
       const targetRefusal = checkNoMoveElsewhere(application, observed, homeState.home.arn);
       if (targetRefusal !== undefined) return err(targetRefusal);
+
       const isWriterHome = homeState.state === 'home-writes';
       const failureRefusal = isWriterHome ? undefined : checkTargetServes(homeState.home, region);
       if (failureRefusal !== undefined) return err(failureRefusal);
+
       return ok({
         method: isWriterHome ? 'adopt' : 'switchover',
         fallback: null,

@@ -149,6 +149,7 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
   run: async (context) => {
     const { database } = context.app;
     if (database.kind !== 'rds-replica') return [];
+
     const app = { ...context.app, database };
     const [standby, home] = await Promise.all([
       readInstance(context, app, 'standby'),
@@ -158,12 +159,14 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
     ]);
     const unsupported = findUnsupportedReplicaSetup(app, standby, home);
     if (unsupported !== undefined) return [fail('unsupported', unsupported.why, unsupported.next)];
+
     const warnings = [
       ...warnOfManagedPassword(app, 'home', home),
       ...warnOfManagedPassword(app, 'standby', standby),
       ...warnOfStaleTag(app, standby, home),
       ...warnOfStaleTag(reverseReplicaApp(app), home, standby),
     ];
+
     if (findReplicationSourceArn(standby) === undefined)
       return [checkNonReplicaStandby(app, context, standby, home), skip('smaller '), ...warnings];
     const failure = findDatabaseFailure(toClusterObserved(app, standby));
@@ -173,6 +176,7 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
         skip('smaller '),
         ...warnings,
       ];
+
     const problem = findReplicationProblem(standby, await readLagPoints(context, app, 'standby'), database.maxLoss_s);
     const instanceArgs = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
     const fix = `see why with aws rds describe-db-instances ${instanceArgs}. To replace it: docs/on-call/troubleshooting.md, section "A stale standby"`;

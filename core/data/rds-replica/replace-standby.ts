@@ -24,6 +24,7 @@ export function listReplaceStandbyCommands(
   const regionArg = `--region ${arn.split(':')[3]}`;
   const instanceArgs = `${regionArg} --db-instance-identifier ${name}`;
   const snapshotArg = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
+
   const shape = toReplicaShape(instance);
   const { Tags, ...settings } = getCreationSettings(shape, Math.max(size_gib, writerSize_gib));
   const tagsFile = `${name}-tags.json`;
@@ -33,10 +34,12 @@ export function listReplaceStandbyCommands(
     ...(Tags ? { Tags: `file://${tagsFile}` } : {}),
   });
   const laterSettings = getLaterSettings(shape);
+
   // Check the resource id and the stale tag before deleting. A person may copy the commands from an old message, when
   // the name belongs to a newer instance or to the writer.
   const ifStillStale = `aws rds describe-db-instances ${instanceArgs} --query "DBInstances[?DbiResourceId=='${id}'].TagList" | grep ${SUCCESSOR_TAG}`;
   const whenAvailable = `aws rds wait db-instance-available ${instanceArgs} && aws rds`;
+
   return [
     ...(Tags
       ? [

@@ -44,6 +44,7 @@ export function toReplicaShape(instance: RdsInstance): DatabaseShape {
     CACertificateIdentifier: instance.CACertificateIdentifier,
     Tags: withoutAwsTags(instance.TagList).filter(({ Key }) => Key !== SUCCESSOR_TAG && Key !== FORCED_HOME_TAG),
   };
+
   const DBSubnetGroupName = instance.DBSubnetGroup?.DBSubnetGroupName;
   return {
     cluster: withoutEmptyValues({

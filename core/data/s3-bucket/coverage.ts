@@ -51,6 +51,7 @@ export function findReplicationGaps(
   const rules = listDecidingRules(allRules, pair);
   if (rules.length === 0)
     return [{ kind: 'unselected', says: `no enabled rule copies ${formatSourcePath(pair)} to ${destination}` }];
+
   const gaps: CopyFault[] = [];
   if (!rules.some((rule) => selectsAllUnderPrefix(rule, prefix))) {
     const selections = [...new Set(rules.map(formatRuleFilter))];
@@ -63,8 +64,10 @@ export function findReplicationGaps(
       says: `only objects ${shownSelections.join(' or ')} are copied to ${destination}`,
     });
   }
+
   if (usesKms && !rules.every(copiesKmsObjects))
     gaps.push({ kind: 'kms', says: `${source} encrypts with KMS, and such objects are not copied to ${destination}` });
+
   const archiveClass = ARCHIVE_STORAGE_CLASSES.find((name) =>
     rules.some(({ Destination }) => Destination?.StorageClass === name),
   );
@@ -73,6 +76,7 @@ export function findReplicationGaps(
       kind: 'archive',
       says: `copies in ${destination} are in ${archiveClass} and cannot be read before a restore`,
     });
+
   if (!rules.every(copiesDeletions))
     gaps.push({ kind: 'deletions', says: `deletions are not copied, so ${destination} still has deleted objects` });
   return gaps;

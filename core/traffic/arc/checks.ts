@@ -40,6 +40,7 @@ const routingControlsCheck: ReadinessCheck = {
   run: async ({ app, read }) => {
     const { traffic } = app;
     if (traffic.strategy !== 'arc') return [PASS];
+
     const { controls, endpoints } = traffic;
     const responsesBySide = await Promise.all(
       SIDES.map((side) =>
@@ -49,6 +50,7 @@ const routingControlsCheck: ReadinessCheck = {
     if (isArcClusterUnreachable(responsesBySide)) {
       return [fail('no-endpoint', 'no endpoint of the routing controls answers', COMPARE_ARC_ENDPOINTS_FIX)];
     }
+
     const problems = listArcEndpointProblems(endpoints, responsesBySide);
     const silentEndpoints = problems.filter(({ isRefusal }) => !isRefusal).map(({ endpoint }) => endpoint);
     const silentText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;

@@ -19,6 +19,7 @@ export function createArcRunbook(
   const [firstArgs, ...otherArgs] = orderedEndpoints.map(
     (endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`,
   );
+
   return {
     commands: [
       `aws route53-recovery-cluster update-routing-control-states ${firstArgs} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,

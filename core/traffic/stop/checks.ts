@@ -45,6 +45,7 @@ function evaluateHealthCheck(
       fail(formatFindingId({ kind: 'not-inverted', subject: id }), `the health check ${id} is not inverted`, fix),
     ];
   }
+
   // A disabled check counts as healthy, so a disabled and inverted one is always unhealthy. That is how a promote pins
   // the check (docs/start/traffic.md#the-traffic-strategy-stop).
   if (checkConfig.Disabled) {
@@ -56,6 +57,7 @@ function evaluateHealthCheck(
       ),
     ];
   }
+
   const mismatches = [
     ...(checkConfig.RequestInterval === interval_s
       ? []

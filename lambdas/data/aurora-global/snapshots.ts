@@ -41,10 +41,12 @@ export function createClusterSnapshotClient(region: string, clientOptions: Clien
         .map(toClusterSnapshot)
         .filter(({ id }) => SNAPSHOT_PREFIXES.some((prefix) => id.startsWith(prefix)));
     },
+
     find: async (id) => {
       const call = rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterSnapshotIdentifier: id }));
       return (await ignoreRdsNotFound('DBClusterSnapshot', call))?.DBClusterSnapshots?.map(toClusterSnapshot)[0];
     },
+
     create: async (cluster, targetName, operationId) => {
       await rds.send(
         new CreateDBClusterSnapshotCommand({
@@ -54,6 +56,7 @@ export function createClusterSnapshotClient(region: string, clientOptions: Clien
         }),
       );
     },
+
     copy: async (id, targetName, operationId) => {
       await rds.send(
         new CopyDBClusterSnapshotCommand({

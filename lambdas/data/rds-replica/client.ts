@@ -84,6 +84,7 @@ async function observeReplica(
     readOldWriterMetric('OldestReplicationSlotLag', 10),
     readOldWriterMetric('DatabaseConnections', 60),
   ]);
+
   const homeInstance = homeResult?.ok ? homeResult.value : undefined;
   const lagPoints = lags?.ok ? lags.value : [];
   const commonFields = {
@@ -101,6 +102,7 @@ async function observeReplica(
           ? toLossBoundingLag(lagPoints)
           : unknown(lags.failure.text, toFailureCause(lags.failure).code),
   };
+
   if (!standbyResult.ok) {
     if (!toFailureCause(standbyResult.failure).code.startsWith('DBInstanceNotFound'))
       return toObserved<never>(standbyResult);
@@ -111,9 +113,11 @@ async function observeReplica(
       standbyCluster: toObserved<never>(standbyResult),
     });
   }
+
   const instance = standbyResult.value;
   const { status, members } = toMembership(app, instance);
   const mayBePromoting = findReplicationSourceArn(instance) !== undefined && PROMOTION_STATUSES.includes(status);
+
   const replicatedUntil_ms = findReplicatedUntil_ms(
     instance,
     lagPoints,
@@ -121,11 +125,13 @@ async function observeReplica(
     now_ms ?? 0,
   );
   const appliedUntil_ms = findAppliedUntil_ms(lagPoints, now_ms ?? 0);
+
   const isFollowedByHome = members.some(({ isWriter, region }) => !isWriter && region === app.home);
   const homeLags =
     isFollowedByHome && homeInstance !== undefined && home !== undefined && now_ms !== undefined
       ? await tryCallWithin(lagTimeout_ms, 'CloudWatch', readLags(reverseReplicaApp(app), home, now_ms))
       : undefined;
+
   return known({
     ...commonFields,
     ...(connections && { oldWriterConnections: toObserved(connections) }),
@@ -148,6 +154,7 @@ export function createReplicaClient(
   const describeInstance = batches === undefined ? describeStandbyInstance : createBatchedInstanceReader(batches);
   const app = { database, home, standby };
   const orientApp = (region: string): ReplicaApp => (region === standby ? app : reverseReplicaApp(app));
+
   const observeMembers: DatabaseClient['observeMembers'] = async (region, options) => {
     const orientedApp = orientApp(region);
     const instance = await ignoreRdsNotFound('DBInstance', describeInstance(orientedApp, options));
@@ -155,6 +162,7 @@ export function createReplicaClient(
     const [writer, follower] = membership?.members ?? [];
     if (membership === undefined || writer?.region !== region || follower === undefined || !options.isBestEffort)
       return membership;
+
     // Only a replica's own region says whether it replicates.
     const followerResult = await tryCall(describeInstance(reverseReplicaApp(orientedApp), options));
     // The successor tag means that the replica's promotion was requested. Only its own region can show that it failed.
@@ -167,6 +175,7 @@ export function createReplicaClient(
       members: followerResult.ok ? [writer, toFollowerMember(followerResult.value)] : membership.members,
     };
   };
+
   return {
     observe: (options, observeOptions) => observeReplica(describeInstance, app, options, observeOptions),
     pollMove: async (options) => {
@@ -180,12 +189,14 @@ export function createReplicaClient(
         standbyCluster: known({ ...observed.value.standbyCluster.value, status: 'promoting' }),
       });
     },
+
     observeMembers,
     observePart: async ({ region }, options) =>
       toClusterObserved(orientApp(region), await describeInstance(orientApp(region), options)),
     observeLag: async (options, now_ms) => toLossBoundingLag(await readLags(app, options, now_ms)),
     observeLastLag: async (options, now_ms, outage_ms) =>
       addLagAge(toLossBoundingLag(await readLags(app, options, outage_ms)), (now_ms - outage_ms) / 1000),
+
     promote: (plan, options, readShape) => promoteReplica(orientApp(plan.callRegion), plan, options, readShape),
     readBack: ({ resource, region }, options) =>
       resource.kind === 'database'
@@ -193,6 +204,7 @@ export function createReplicaClient(
             writer: toMembership(orientApp(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
           }))
         : undefined,
+
     findReplicationFault: async (options) => {
       const [instance, lags] = await Promise.all([
         ignoreRdsNotFound('DBInstance', describeInstance(app, options)),
@@ -200,6 +212,7 @@ export function createReplicaClient(
       ]);
       const problem = instance && findReplicationProblem(instance, lags, database.maxLoss_s);
       const says = instance ? problem?.says : 'it does not exist';
+
       // An instance that people have promoted may have writes of its own, so a reprotect refuses it.
       const isDisposable = instance === undefined || findSuccessorArn(app, instance) !== undefined;
       const rebuildAdvice = isDisposable
@@ -213,6 +226,7 @@ export function createReplicaClient(
         ? undefined
         : { says: `${database.standby}: ${says}`, fix, ...(problem?.isNew && { isNew: true }) };
     },
+
     // Empty because the lag's meaning depends on the engine, so `findReplicationFault` reads the instance and lag
     // together.
     lagMetrics: [],

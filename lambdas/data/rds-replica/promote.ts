@@ -36,12 +36,14 @@ export async function promoteReplica(
     });
   }
   if (method === 'adopt') return removeTags(app.standby, targetArn, options);
+
   const isPlanned = method === 'switchover' && writerArn !== null;
   const [replica, writer, shape] = await Promise.all([
     describeStandbyInstance(app, options),
     isPlanned ? describeStandbyInstance(reverseReplicaApp(app), options) : undefined,
     isPlanned ? undefined : readShape?.().catch(() => undefined),
   ]);
+
   const tagOldWriterAsStale = async (): Promise<void> => {
     if (isPlanned) await markStale(writerArn, targetArn, options);
   };
@@ -49,6 +51,7 @@ export async function promoteReplica(
   // probably refuse, so tag only after a success.
   const isReplicaAvailable = replica.DBInstanceStatus === 'available';
   if (isReplicaAvailable) await tagOldWriterAsStale();
+
   // Keep backups on. RDS cannot create a replica of an instance without backups, and the failback needs a replica.
   const retention_days = (writer ?? shape?.cluster)?.BackupRetentionPeriod ?? replica.BackupRetentionPeriod ?? 0;
   const command = new PromoteReadReplicaCommand({
@@ -65,6 +68,7 @@ export async function promoteReplica(
       if (!isReplicaAvailable) error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
       throw error;
     });
+
   if (!isReplicaAvailable) await tryCall(tagOldWriterAsStale());
 }
 

@@ -25,6 +25,7 @@ export async function hadReplicationMetrics(
   // End before the period that contains the instant, because that period may include later values.
   const end_ms = Math.floor(instant_ms / (Period * 1_000)) * Period * 1_000;
   if (end_ms <= start_ms) return false;
+
   const results = await readMetricData(cloudWatch, {
     StartTime: new Date(start_ms),
     EndTime: new Date(end_ms),
@@ -45,5 +46,6 @@ export async function hadReplicationMetrics(
       },
     })),
   });
+
   return ruleIds.every((_, index) => results.some(({ Id, Values = [] }) => Id === `r${index}` && Values.length > 0));
 }

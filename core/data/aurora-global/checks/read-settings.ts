@@ -49,11 +49,13 @@ export async function readAuroraSettings(
       schema: listSchema('DBInstances', InstanceSettingsSchema),
     }),
   ]);
+
   const writerId = cluster.DBClusterMembers.find(({ IsClusterWriter }) => IsClusterWriter)?.DBInstanceIdentifier;
   const writerFirst = instances.toSorted(
     (a, b) => Number(b.DBInstanceIdentifier === writerId) - Number(a.DBInstanceIdentifier === writerId),
   );
   const shared = toSharedSettings(id, region, cluster, writerFirst);
+
   const modifyCommand = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${id}`;
   const { addInstance } = database;
   const addedGroup: ParameterGroup = {
