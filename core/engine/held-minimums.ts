@@ -51,14 +51,17 @@ export function listMinimumsToRelease(
   if (heldSince === undefined || holder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
   const hold_ms = hasCodePlanStarted && wouldDriftFromCode(holder) ? 0 : HOLD_MIN_CAPACITY_MINUTES * 60_000;
   if (!isAdjustmentDue(Date.parse(heldSince) + hold_ms, undefined, now_ms)) return [];
+
   const { region, services } = getIntent(holder).capacity;
   const olderOperations = operationsNewestFirst.slice(operationsNewestFirst.indexOf(holder) + 1);
   const previousHolder = findIntentHolder(olderOperations);
   const sincePreviousHolder = olderOperations.slice(0, previousHolder && olderOperations.indexOf(previousHolder));
+
   return services.flatMap(({ service, min: plannedMin, desired }) => {
     const configured = app?.services.find(({ name }) => name === service);
     // Once both regions serve, lambdas/reconciler/idle-minimums.ts lowers every minimum except those of workers.
     if (doBothServe && !(configured && isWorkerService(configured))) return [];
+
     const listMinChanges = (operations: readonly Operation[]) =>
       listChanges(operations)
         .filter((change) => change.region === region && change.resource.name === service)
@@ -68,6 +71,7 @@ export function listMinimumsToRelease(
     const heldMin = Math.max(desired, ...leftoverRaises.map(({ to }) => to));
     const minBeforeRaise = listMinChanges(operationsNewestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
+
     // Never go below the minimum that the service had before Muster raised it.
     const minToRestore = Math.max(Math.min(plannedMin, configured?.active.min ?? plannedMin), originalMin);
     return minToRestore < heldMin ? [{ service, heldMin, minToRestore }] : [];

@@ -40,6 +40,7 @@ export function describeUndoneChange(
   const controllers = listControllers(operation);
   const describe = (what: string, tool: string | undefined): string =>
     `${what}. ${formatStopAdvice(managedBy ?? tool)}`;
+
   switch (act.kind) {
     case 'set-capacity': {
       const { service, region, capacity } = act;

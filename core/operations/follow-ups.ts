@@ -124,8 +124,8 @@ declare module '../engine/ledger/ledger.ts' {
 
 /**
  * Returns the tasks that remain after an application's finished operations, most dangerous first. A task disappears
- * when the reconciler sees it done, or when `lockEvents` has its dismissal. `deployedApp` marks the tasks that Muster is
- * no longer allowed to do. Pure.
+ * when the reconciler sees it done, or when `lockEvents` has its dismissal. `deployedApp` marks the tasks that Muster
+ * is no longer allowed to do. Pure.
  */
 export function listFollowUps(
   newestFirst: readonly Operation[],
@@ -136,6 +136,7 @@ export function listFollowUps(
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
+
   const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
   const unread = fenceHolder && findUnreadServices(fenceHolder);
   const manualStops = fenceHolder === undefined ? [] : listManualStops(fenceHolder);
@@ -143,6 +144,7 @@ export function listFollowUps(
   const isLeftToPeople = fenceHolder !== undefined && isStopLeftToPeople(fenceHolder) && !staysRunningWhenLeft(app);
   const workers = app !== undefined && staysRunningWhenLeft(app) ? app.workers.map(({ name }) => name) : [];
   const says = (intentHolder && formatSkippedWork(intentHolder)) ?? '';
+
   const followUps: readonly FollowUp[] = [
     ...listFollowUpIfOpen(
       'fence',
@@ -180,6 +182,7 @@ export function listFollowUps(
       ...(intentHolder?.plan.forced && leavesOldWriter(getExecutedPlan(intentHolder)) && { hasOldWriter: true }),
     })),
   ];
+
   const dismissals = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
   return followUps
     .filter(({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation))
@@ -205,8 +208,8 @@ export function listUnmovedFollowUps(move: Operation | undefined): readonly Unmo
 }
 
 /**
- * Removes the applications that have followed, and the parts that readiness no longer finds left behind. Readiness keeps
- * a finding while it cannot check it.
+ * Removes the applications that have followed, and the parts that readiness no longer finds left behind. Readiness
+ * keeps a finding while it cannot check it.
  */
 export function withoutMovedParts(
   followUp: FollowUp,

@@ -27,6 +27,7 @@ export function planReprotect(
   const { planRebuild } = getDatabaseRules(app);
   if (planRebuild === null)
     return err(refuse('nothing-to-rebuild', { application, why: 'muster.yaml names no database for it' }));
+
   const { database, homeDatabase, accessError, home, traffic } = topology;
   const side: Side = topology.intendedRegion === app.standby ? 'home' : 'standby';
   const refuseSilent = (region: string, why: string): Refusal =>
@@ -39,12 +40,15 @@ export function planReprotect(
   if (database?.known !== true) return err(refuseSilent(app.standby, database?.why ?? 'RDS was not queried'));
   if (homeDatabase?.known !== true) return err(refuseSilent(app.home, homeDatabase?.why ?? 'RDS was not queried'));
   if (home.verdict === 'lost') return err(refuseSilent(app.home, 'its APIs and its application are silent'));
+
   const writerSide = getOtherSide(side);
   const dataRefusal = findDispute(app, topology) ?? checkWriterRuns(app, topology, writerSide);
   if (dataRefusal !== undefined) return err(dataRefusal);
+
   const services = side === 'home' ? topology.homeServices : topology.standbyServices;
   const rebuildResult = planRebuild({ ...topology, application, side, services, database, homeDatabase });
   if (!rebuildResult.ok) return rebuildResult;
+
   const unobservedService = services.find((service) => !service.known);
   if (unobservedService?.known === false) return err(refuseSilent(app[side], unobservedService.why));
   if (!traffic.known || traffic.value.answer !== writerSide) {
@@ -54,6 +58,7 @@ export function planReprotect(
   }
   const deletionRefusal = checkMayDelete(app, topology, rebuildResult.value.rebuild, 'reprotect');
   if (deletionRefusal !== undefined) return err(deletionRefusal);
+
   const plan: Plan = {
     version: 1,
     kind: 'reprotect',

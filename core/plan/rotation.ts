@@ -43,6 +43,7 @@ export function planTakeOut(
   if (!rotation.ok) return rotation;
   const refusal = findTakeOutRefusal(application, app, topology);
   if (refusal !== undefined) return err(refusal);
+
   const load = topology.draftLoad ?? planLoad(app, topology.loadSamples, getSourceLoad(app, topology, 'standby'));
   const capacity = app.services.flatMap((service) =>
     isWorkerService(service) ? [] : { service: service.name, ...getPlannedCapacity(service, load) },
@@ -52,6 +53,7 @@ export function planTakeOut(
     return err(
       refuse('already-out', { region: standby, advice: `When it is healthy, type \`/dr put-back ${application}\`.` }),
     );
+
   const loadNotices = listLoadNotices(load);
   const warnings = [
     ...listApiWarnings(rules, topology),
@@ -66,6 +68,7 @@ export function planTakeOut(
       : [`Your own step for capacity does not run. Make sure that ${home} can take all users.`]),
     ...loadNotices.warnings,
   ];
+
   return ok({
     plan: buildPlan('take-out', application, home, rotation.value, capacity, termsHash),
     facts: {
@@ -97,11 +100,13 @@ export function planPutBack(
   if (rules === undefined) return err(refuseServesHome(application, app));
   const rotation = planRotation(rules, app, topology, false);
   if (!rotation.ok) return rotation;
+
   // Allow a put-back even if the standby was returned to rotation by hand, because a put-back also lowers the minimum
   // that the take-out raised.
   const mayBeOut =
     isStandbyOut(topology) || topology.rotationHistory?.wasTakenOut === true || topology.isStandbyOut?.known === false;
   if (!mayBeOut && !topology.isReplanning) return err(refuse('nothing-to-put-back', { application }));
+
   const answer = getApplicationAnswer(toPlacement(topology, app), standby);
   const warnings = [
     ...(answer.known && !doChecksPass(getChecks(answer.value))
@@ -110,6 +115,7 @@ export function planPutBack(
     ...listApiWarnings(rules, topology),
     ...listUncheckedWarnings(app, topology, standby),
   ];
+
   const { dials } = rotation.value;
   const dialsText = dials && isStandbyOut(topology) ? `It then sets ${formatDials(app, dials)}. ` : '';
   const bakeNotices =

@@ -47,6 +47,7 @@ export function createLedgerTable({
   const dynamo = getDynamoClient(region, STANDARD_RETRY);
   const streamQuery = { TableName, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   const positionQuery = { ...streamQuery, ExpressionAttributeNames: { '#stream': 'stream', '#seq': 'seq' } };
+
   return {
     readFrom: async ({ stream, seq }) => {
       const records: LedgerRecord[] = [];
@@ -55,6 +56,7 @@ export function createLedgerTable({
         KeyConditionExpression: '#stream = :stream AND #seq >= :next',
         ExpressionAttributeValues: { ':stream': { S: stream }, ':next': { N: String(seq) } },
       };
+
       let startKey: Record<string, { S: string } | { N: string }> | undefined;
       do {
         const page = await dynamo.send(
@@ -65,6 +67,7 @@ export function createLedgerTable({
       } while (startKey !== undefined);
       return records;
     },
+
     readNewest: async (stream, count, beforeSeq) => {
       const values = { ':stream': { S: stream } };
       const keyCondition =
@@ -78,6 +81,7 @@ export function createLedgerTable({
       const page = await dynamo.send(new QueryCommand({ ...keyCondition, ScanIndexForward: false, Limit: count }));
       return (page.Items ?? []).map((item) => parseLedgerRecord(stream, item)).toReversed();
     },
+
     readAt: async (positions) => {
       const Keys = positions.map(({ stream, seq }) => ({ stream: { S: stream }, seq: { N: String(seq) } }));
       const { Responses, UnprocessedKeys } = await dynamo.send(
@@ -86,6 +90,7 @@ export function createLedgerTable({
       const unreadStreams = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
       return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unreadStreams) };
     },
+
     putOrGetConflict: async ({ event, body, mac }) => {
       try {
         await dynamo.send(

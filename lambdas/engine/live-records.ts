@@ -5,8 +5,8 @@ import type { Ledger } from './ledger.ts';
 const NEWEST_COUNT = 25;
 
 /**
- * Reads the end of lock# or drill#, and the earlier records that still have an effect (core/engine/ledger/live-events.ts).
- * Reads the whole stream if an older Muster wrote its newest event.
+ * Reads the end of lock# or drill#, and the earlier records that still have an effect
+ * (core/engine/ledger/live-events.ts). Reads the whole stream if an older Muster wrote its newest event.
  */
 export async function readLiveRecords(ledger: Ledger, stream: Stream): Promise<readonly LedgerRecord[]> {
   const newest = await ledger.readNewest(stream, NEWEST_COUNT);

@@ -6,8 +6,8 @@ import { logError } from '../base/log.ts';
 import type { Ledger } from './ledger.ts';
 
 /**
- * Awaits a page about an operation, and records a new failure or its end for the Slack message. Rejects only if the page
- * does. Pass `step` if the page is needless once that step is done.
+ * Awaits a page about an operation, and records a new failure or its end for the Slack message. Rejects only if the
+ * page does. Pass `step` if the page is needless once that step is done.
  */
 export async function recordPageOutcome(
   ledger: Ledger,

@@ -169,6 +169,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies, 
   const topicArn = deps.config.paging?.topicArn;
   // Never page for the self-test, which has its own alarm and may post to another channel.
   if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
+
   const stagePage = findDuePage(
     operation,
     getApprovalRule(operation),
@@ -177,13 +178,16 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies, 
   );
   const duePage = stagePage && canWait ? limitToOnePage(stagePage, operation) : stagePage;
   if (duePage === undefined) return;
+
   // In a group, only the first member that awaits approval sends the page.
   const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(needsGroupApproval)?.id !== operation.id) return;
+
   const { pageFailedAt, lastPageStage = 0 } = getCurrentRound(operation) ?? {};
   const isAfterFailure = pageFailedAt !== undefined || haveAllPagesFailed(members ?? [operation]);
   const isRetry = duePage.stage <= lastPageStage;
   if (!isAfterFailure && !(await tryRecordPage(deps, operation.id, duePage, isRetry))) return;
+
   const now = new Date(deps.getNow_ms()).toISOString();
   const { subject, text } = deps.pageFormatter.formatDuePage(operation, deps.config, now, duePage.why, members);
   try {
@@ -206,6 +210,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies, 
     }));
     return;
   }
+
   if (isAfterFailure) await tryRecordPage(deps, operation.id, duePage, isRetry);
   if (findOpenVetoWindow(operation) !== undefined)
     await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.getNow_ms()).toISOString() });

@@ -5,8 +5,8 @@ import { getDatabaseClient } from '../data/kinds.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
 
 /**
- * Time limits of an observation. A part that has not answered by then is reported as not seen. The function's own CPU time
- * does not count (lambdas/base/stopwatch.ts).
+ * Time limits of an observation. A part that has not answered by then is reported as not seen. The function's own CPU
+ * time does not count (lambdas/base/stopwatch.ts).
  */
 export interface ObservationLimits {
   /** The timeout for all calls to home together. */

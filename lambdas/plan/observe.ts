@@ -60,6 +60,7 @@ export async function sampleHome(
     const accessError = credentialsResult.failure.text;
     return { ...evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, accessError) }]), accessError };
   }
+
   const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).getCapacityClient(
     app.home,
     'home',
@@ -73,6 +74,7 @@ export async function sampleHome(
     ),
     Promise.all(app.services.map(async (service) => toServiceReadResult(await tryCall(homeClient.observe(service))))),
   ]);
+
   return evaluateHomeSamples([
     { at, probes: [...markIdleHomeFenced(probes, services, routing), ...toServiceProbes(app, services)] },
   ]);
@@ -137,10 +139,12 @@ export async function observeForNewRound(
   const isHomeUnchanged =
     home.verdict === previousFacts.verdict && findHomePartChangeText(previousFacts.home, home) === undefined;
   if (accessError !== undefined) return topology;
+
   if (isHomeUnchanged) {
     const isLagUnanswered = topology.database?.known === true && isUnanswered(getReplicationLag(topology.database));
     return isLagUnanswered ? fillUnknownFacts(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
   }
+
   for await (const later of resampleHome(name, app, topology, observeAll)) topology = later;
   return topology;
 }
@@ -155,6 +159,7 @@ export async function observeTopology(
   const timeoutText = formatNoAnswer(limits.total_ms);
   const withinBudget = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
     withWaitBudget(waitBudget, promise, fallback);
+
   // Fetch credentials before home's timeout starts, so that a slow STS is not mistaken for an unreachable home.
   const credentialsResult = needsAwsAccess(app)
     ? await withinBudget(tryCall(preloadAccountCredentials(app)), {
@@ -162,6 +167,7 @@ export async function observeTopology(
         failure: { kind: 'silent', text: timeoutText },
       })
     : undefined;
+
   const now_ms = Date.now();
   const stopwatch = startStopwatch();
   let pendingRouting: Promise<Topology['traffic']> | undefined;
@@ -176,6 +182,7 @@ export async function observeTopology(
       ...createNoAccessTopology(name, app, credentialsResult.failure.text, now_ms),
       traffic: await observeRouting(),
     };
+
   const { getCapacityClient } = limits.clients ?? UNBATCHED_CLIENTS;
   const homeClient = getCapacityClient(app.home, 'home', getBestEffortOptions(app, limits.home_ms));
   const standbyClient = getCapacityClient(app.standby, 'standby', getClientOptions(app, limits.standbyRetry));
@@ -186,6 +193,7 @@ export async function observeTopology(
         toServiceReadResult(await withinBudget(tryCall(observe(service)), timeoutResult)),
       ),
     );
+
   const pendingPin = withinBudget(observeStandbyPin(app, limits.home_ms), unknown(`Route 53 gave ${timeoutText}`));
   const pendingSwitches = observeSwitchPlacements(app, limits.home_ms, async (call) => ({
     ...toObservedOrThrottled(await withinBudget(tryCall(call()), timeoutResult)),
@@ -219,6 +227,7 @@ export async function observeTopology(
         : undefined,
     ]);
   const [isStandbyOut, switches] = await Promise.all([pendingPin, pendingSwitches]);
+
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
   // Add the CPU time to the timestamp. On a slow CPU the requests were sent later, and home may have written until
   // then.

@@ -45,12 +45,14 @@ export function getApprovalRule(
   // If the terms have no deletion rule, require at least two approvers besides the requester.
   const { deletion: deletionRule = { ...rule, people: Math.max(rule.people, 2), requesterCounts: false } } = terms;
   if (getDatabaseDeletion(roundPlan) !== undefined) return deletionRule;
+
   if (roundPlan.database.choice !== undefined) {
     // Choosing which database to keep needs two people, unless the application has only one approver.
     const { alone_after_minutes: _, ...ruleWithoutSolo } = rule;
     const needsSecond = rule.people < 2 && terms.approvers.length > 1;
     return needsSecond ? { ...ruleWithoutSolo, people: 2, requesterCounts: true } : ruleWithoutSolo;
   }
+
   return isSafeUnfence(roundPlan) ? { ...rule, people: 1, requesterCounts: true } : rule;
 }
 
@@ -134,6 +136,7 @@ export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now:
   const isRoundApproved = round.decision?.outcome === 'approved';
   const isEligible = (voter: { readonly identity: string; readonly slackUser: string }): boolean =>
     isEligibleVoter(config, operation, voter, isRoundApproved);
+
   if (operation.abort !== undefined) {
     return { state: 'aborted', by: [operation.abort.identity], reason: operation.abort.reason ?? '' };
   }
@@ -142,8 +145,10 @@ export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now:
   const declineVote = round.votes.find((vote) => vote.choice === 'decline');
   if (declineVote !== undefined && round.decision?.outcome !== 'approved')
     return { state: 'declined', by: [declineVote.identity], reason: declineVote.reason ?? '' };
+
   const armedVote = findArmedVote(operation, round);
   if (armedVote !== undefined) return { state: 'approved', by: [armedVote.identity], at: armedVote.at };
+
   const approverIds = new Set<string>();
   if (isRequestCountedAsVote(ballot, round) && isEligible(getRequesterAsVoter(operation)))
     approverIds.add(operation.request.requester);
@@ -158,6 +163,7 @@ export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now:
     approverIds.add(vote.identity);
     if (approverIds.size >= rule.people) return { state: 'approved', by: [...approverIds], at: vote.at };
   }
+
   if (now > round.deadline) return { state: 'expired' };
   return { state: 'pending', approverIds: [...approverIds], missingCount: rule.people - approverIds.size };
 }
@@ -199,13 +205,16 @@ export function evaluateVote(ballot: VotingContext, request: VoteRequest, now: s
   const { config, operation } = ballot;
   const identity = findIdentity(config, request.slackUser);
   const rejectVote = (refusal: Refusal): VoteEvaluation => ({ accepted: false, identity, refusal });
+
   const voterResult = isStopChoice(request.choice)
     ? // The requester may always withdraw the request.
       checkRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
     : requireEligibleApprover(config, operation, identity, request.slackUser);
   if (!voterResult.ok) return rejectVote(voterResult.failure);
+
   const endedRefusal = checkNotEnded(operation);
   if (endedRefusal !== undefined) return rejectVote(endedRefusal);
+
   const refusal =
     request.choice === 'abort'
       ? (checkAbort(operation) ?? checkLateAborter(ballot, voterResult.value))
@@ -223,6 +232,7 @@ function requireEligibleApprover(
   slackUser: string,
 ): Result<Identity, Refusal> {
   if (identity && isEligibleVoter(config, operation, { identity: identity.id, slackUser })) return ok(identity);
+
   const approvers = formatPeopleNames(listEligibleApprovers(config, operation));
   if (identity === undefined) return err(refuse('not-listed', { approvers }));
   if (!identity.approver) return err(refuse('not-an-approver', { approvers }));
@@ -288,6 +298,7 @@ function checkPauseDecision(
 ): Refusal | undefined {
   const stepState = request.step === undefined ? undefined : operation.steps.get(request.step);
   if (stepState?.status !== 'paused') return refuse('nothing-to-decide', { application: operation.application });
+
   const { skipNeedsSecondPerson } = getStepRules(stepState.step);
   const noSkipReason = findNoSkipReason(stepState);
   const [retry, stop] = [getRetryLabel(stepState), formatAbortOffer(operation)];
@@ -298,6 +309,7 @@ function checkPauseDecision(
       retry,
       stop,
     });
+
   // An approver who approved the promote alone may also retry alone, because Retry only repeats the approved call.
   const wasApprovedAlone = findSoloVote(findApprovedRound(operation)) !== undefined;
   const needsSecondPerson = request.choice === 'retry' ? !wasApprovedAlone : skipNeedsSecondPerson;
@@ -310,9 +322,11 @@ function checkPauseDecision(
       ),
     });
   }
+
   // The nonce proves that the decision answers Muster's prompt for the current pause.
   if (stepState.pause === undefined || request.nonce !== stepState.pause.nonce)
     return refuse('decision-outdated', { step: getStepTitle(stepState.step, operation) });
+
   // Reject a second decision, which would have no effect. The step may stay paused for a minute after the first.
   const firstDecision = findPauseDecision(config, operation, stepState);
   if (firstDecision === undefined) return undefined;
@@ -338,6 +352,7 @@ function checkRoundVote(
       ? refuse('request-renewed', { at: votedRound.deadline })
       : refuse('request-outdated');
   }
+
   // Each operation kind is started by the command of the same name (core/slack/commands.ts).
   const repeatCommand = getRepeatCommandParts(operation.plan);
   const quorum = evaluateQuorum(ballot, round, now);
@@ -358,11 +373,13 @@ function checkRoundVote(
   if (quorum.state === 'expired' || decision?.outcome === 'expired') {
     return refuse('request-expired', { at: round.deadline, ...repeatCommand });
   }
+
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
     const minutes = String(MAX_EXTENSIONS * EXTENSION_MINUTES);
     return refuse('extended-enough', { minutes, at: round.deadline, ...repeatCommand });
   }
   if (!isApproval(request.choice)) return undefined;
+
   const others = formatRemainingApprovers(ballot, round);
   // The nonce proves that the approval answers Muster's prompt for the current round.
   const isNonceOutdated = request.nonce !== round.nonce;
@@ -380,6 +397,7 @@ function checkRoundVote(
       return refuse('alone-not-paged', { others, application: operation.application });
     return isNonceOutdated ? refuse('request-outdated') : undefined;
   }
+
   const earlierApproval = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);
   if (earlierApproval !== undefined) return refuse('already-voted', { at: earlierApproval.at, others });
   if (identity.id === operation.request.requester && (!rule.requesterCounts || isRequestCountedAsVote(ballot, round))) {
@@ -388,6 +406,7 @@ function checkRoundVote(
       : 'Your approval does not count in this round, because you are the requester';
     return refuse('requester-does-not-count', { counted: explanation, others });
   }
+
   return isNonceOutdated ? refuse('request-outdated') : undefined;
 }
 

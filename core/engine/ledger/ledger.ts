@@ -129,7 +129,10 @@ export interface EventData {
     /** True if sending this stage's page has failed before. */
     readonly isRetry?: true;
   };
-  /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (core/engine/approvals/armed.ts). */
+  /**
+   * Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window
+   * (core/engine/approvals/armed.ts).
+   */
   'armed-announced': { readonly via: 'slack' | 'page'; readonly at: string };
   'step-started': { readonly step: StepId; readonly region: string };
   /** Written before a step makes a change, together with the resource's previous state. */
@@ -159,7 +162,10 @@ export interface EventData {
   'step-accepted': { readonly step: StepId; readonly act: Act; readonly before?: unknown };
   /** AWS accepted the call and later cancelled it, so the old state is back. */
   'step-cancelled': { readonly step: StepId; readonly act: Act; readonly why: string };
-  /** The progress of a waiting step. Written periodically (core/engine/runner/pace.ts) to show people that the step is still polling. */
+  /**
+   * The progress of a waiting step. Written periodically (core/engine/runner/pace.ts) to show people that the step is
+   * still polling.
+   */
   'step-looked': {
     readonly step: StepId;
     readonly says: string;
@@ -257,8 +263,8 @@ export interface EventData {
    */
   'intent-met': { readonly workers?: Adjustments };
   /**
-   * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork` (core/engine/fence/decide.ts)
-   * changes.
+   * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork`
+   * (core/engine/fence/decide.ts) changes.
    */
   'fence-observed': {
     readonly fence: FenceState;
@@ -275,8 +281,8 @@ export interface EventData {
   /** During a planned move, a region was lost or answers again (`isRegionLost` in core/plan/placement/placement.ts). */
   'region-observed': { readonly region: string; readonly isLost: boolean };
   /**
-   * The number of running operations, rounded up to a power of two. Written on large changes (core/engine/runner/pace.ts). Without this
-   * event, the count is 1.
+   * The number of running operations, rounded up to a power of two. Written on large changes
+   * (core/engine/runner/pace.ts). Without this event, the count is 1.
    */
   'operations-counted': { readonly inFlight: number };
   /** The fence of home has ended. `restores` means that Muster restores home's old state. */
@@ -404,8 +410,8 @@ export type VoteChoice = 'approve' | 'approve-alone' | 'decline' | 'abort' | 're
 export type EventType = keyof EventData;
 
 /**
- * The version of the types and fields of events. Events are never rewritten, and `parseStoredEvent` (stored.ts) translates older
- * ones. A reader refuses an event that is newer than itself, because a state without it would be wrong
+ * The version of the types and fields of events. Events are never rewritten, and `parseStoredEvent` (stored.ts)
+ * translates older ones. A reader refuses an event that is newer than itself, because a state without it would be wrong
  * (docs/internals/decisions/approvals.md, "Permanent choices").
  */
 export const EVENT_VERSION = 11;

@@ -70,8 +70,8 @@ function evaluatePausedGate(config: Config, operation: Operation, stepState: Ste
 }
 
 /**
- * Returns when a pause ends without a decision, or undefined if it does not. After the point of no return, a step that people
- * must decide about waits for them as long as the state machine lasts. So does a step that waits for Route 53.
+ * Returns when a pause ends without a decision, or undefined if it does not. After the point of no return, a step that
+ * people must decide about waits for them as long as the state machine lasts. So does a step that waits for Route 53.
  */
 export const getPauseDeadline = (
   { noReturn }: Pick<Operation, 'noReturn'>,

@@ -40,7 +40,10 @@ const RETRY_TRUSTED_S = { 'target-lost': 120, 'writer-back': 90 };
 const isAtRest = (state: StepState | undefined): boolean =>
   state?.pause !== undefined && state.pause.cause !== 'stalled';
 
-/** The conditions that hold up any step. The first that applies wins. core/engine/folds/pauses.ts defines how their pauses end. */
+/**
+ * The conditions that hold up any step. The first that applies wins. core/engine/folds/pauses.ts defines how their
+ * pauses end.
+ */
 const HOLDS = {
   /**
    * Muster did not run for a while during a promote. Pauses if the application may be back home, or if the reconciler's

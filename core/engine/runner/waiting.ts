@@ -116,8 +116,8 @@ export const secondsSince = (at: string | undefined, now_ms: number): number =>
   at === undefined ? 0 : Math.max(0, (now_ms - Date.parse(at)) / 1000);
 
 /**
- * Returns when people last decided how a step goes on: by an approval, by Retry, or by allowing the read that had stalled
- * it. Empty if they never did.
+ * Returns when people last decided how a step goes on: by an approval, by Retry, or by allowing the read that had
+ * stalled it. Empty if they never did.
  */
 export function getLastDecisionTime(operation: Operation, stepState: StepState | undefined): string {
   const approvedAt = findApprovedRound(operation)?.decision?.at ?? '';

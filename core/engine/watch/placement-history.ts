@@ -66,8 +66,8 @@ export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boo
   Date.parse(at) - Date.parse(recorded.placement.at) <= getRecordingInterval_ms(recorded) + MAX_WATCH_GAP_MS;
 
 /**
- * Returns the record of a new placement, continuing the last one. `lastObservedAt` is the watch's last observation, which may
- * be newer than its last record.
+ * Returns the record of a new placement, continuing the last one. `lastObservedAt` is the watch's last observation,
+ * which may be newer than its last record.
  */
 export function createNextPlacementRecord(
   lastRecord: RecordedPlacement | undefined,
@@ -187,6 +187,7 @@ function fingerprintPlacement({
 }: Placement): string {
   const pickIfKnown = <T>(field: Observed<T> | undefined, select: (value: T) => unknown = (value) => value): unknown =>
     field?.known === true ? select(field.value) : null;
+
   return toCanonicalJson([
     pickIfKnown(writer),
     pickIfKnown(dns),
@@ -214,6 +215,7 @@ function fingerprintPlacement({
           select?: (value: T) => unknown,
         ): unknown =>
           Object.fromEntries(Object.entries(entries).map(([name, observed]) => [name, pickIfKnown(observed, select)]));
+
         return [
           region,
           pickIfKnown(frontDoor, (answer) => [answer.result, doChecksPass(getChecks(answer)), mayLackWriter(answer)]),

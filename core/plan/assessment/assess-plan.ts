@@ -73,6 +73,7 @@ function withAssessment(
 ): PlanWithFacts {
   const { home, intendedRegion, recordSets } = topology;
   const placement = toPlacement(topology, app);
+
   const hasWriterLeft = plan.database.method === 'adopt';
   const wasForcedHome =
     getTrafficMove(plan)?.needsPin === true &&
@@ -86,6 +87,7 @@ function withAssessment(
     ...(wasForcedHome && { wasForcedHome }),
     ...(hasResolverNearHome(app, topology) && { hasResolverNearHome: true }),
   };
+
   const move = { ...plan, needs: listNeeds(plan, app, earlier) };
   const servedByTarget = findCredibleService(app, plan, topology, placement);
   const entranceFailure = formatFailingEntrances(topology.findings.entrances, 'users');
@@ -102,15 +104,18 @@ function withAssessment(
     ...(topology.findings.writeWarning && { usersDoubt: formatWriteWarning(topology.findings.writeWarning) }),
     ...(topology.findings.alert && { usersDoubt: formatAlertDespiteCheck(plan.application) }),
   };
+
   const assessment = withServedUsers(assessMove(app, move, evidence), servedByTarget);
   const switchFailures = listSwitchFailures({ ...move, ...evidence });
   const { objections } = assessment;
+
   // Never propose to stay on a stale database, because everything that users write there will be lost.
   const isHomeStale = facts.lastWriter !== undefined || plan.database.choice !== undefined;
   const shouldStay =
     !isHomeStale &&
     (home.verdict !== 'lost' || isSourceHidden || servedByTarget !== undefined) &&
     objections.some(({ code }) => !hasWriterLeft || code === 'users-served');
+
   const redirect = describeRedirect(app, placement);
   // If `isDowntimeOpen`, the traffic strategy already warns about Route 53's API, so add only the switch failures.
   const warnings = (shouldStay ? [] : objections)
@@ -123,9 +128,11 @@ function withAssessment(
     .concat(isSourceHidden ? `${plan.from} may still run: Muster cannot see it while users are sent elsewhere` : [])
     .concat(redirect === undefined ? [] : `The standby is unproven, because ${redirect.what}`)
     .map((says) => `${says}.`);
+
   const tradeOffs = shouldStay ? [] : listTradeOffs({ plan, facts }, assessment);
   const unchecked = topology.frontDoors && describeUncheckedTarget(plan.to, assessment, placement, shouldStay);
   const targetNotices = unchecked === undefined ? [] : [unchecked.text];
+
   const repairs = describeRepairs(placement, app);
   const homeAnswer = getApplicationAnswer(placement, plan.from);
   const homeChecks = homeAnswer.known ? homeAnswer.value.checks : undefined;

@@ -17,8 +17,8 @@ export function describeRecovery(
 }
 
 /**
- * Returns whether the last of these rounds leaves home by force, and none has shown a working home since force was first
- * proposed. A recovery is news only once, so that people can leave a home that comes and goes.
+ * Returns whether the last of these rounds leaves home by force, and none has shown a working home since force was
+ * first proposed. A recovery is news only once, so that people can leave a home that comes and goes.
  */
 export function isRecoveryNews(rounds: readonly PlanWithFacts[]): boolean {
   const plan = rounds.at(-1)?.plan;

@@ -37,8 +37,8 @@ export const sumChecks = (samples: readonly Checks[]): Checks =>
 const MIN_STANDARD_ERRORS = 2.33;
 
 /**
- * Returns whether `a` passes more often than `b`, and not by chance: the z-test for two proportions. In only ten checks,
- * one of two equally broken regions often looks better, so add up the recent checks first.
+ * Returns whether `a` passes more often than `b`, and not by chance: the z-test for two proportions. In only ten
+ * checks, one of two equally broken regions often looks better, so add up the recent checks first.
  */
 export function doChecksPassMore(a: Checks, b: Checks): boolean {
   if (b.ok === 0) return a.ok > 0;

@@ -62,16 +62,19 @@ export function countTargetChecks(
   const { frontDoor } = getRegionPlacement(placement, to);
   if (frontDoor.known && frontDoor.value.isTlsError && !areUsersServedPastBothDoors(placement))
     return known(getChecks(frontDoor.value));
+
   const answer = getApplicationAnswer(placement, to);
   const cutShort = isAnswerCutShort(answer) ? unknown('its checks have no answer yet', CUT_SHORT_CODE) : undefined;
   if (answer.known && doChecksPass(getChecks(answer.value))) return cutShort ?? known(getChecks(answer.value));
   const isComparable = shouldAnswerAlike(app, placement, to);
   if (answer.known && isComparable && !mayLackTasks(answer.value)) return cutShort ?? known(getChecks(answer.value));
+
   if (isServedOnlyByWorkers(app)) return unknown('only workers serve it, and they start later');
   const [idleService] = findServicesWithoutTask(app, placement, to);
   if (idleService !== undefined)
     return unknown(`${idleService.name} has no ${getComputeRules(idleService).countNoun} there`, NO_TASK_CODE);
   if (!answer.known) return unknown(answer.why, isClosed(answer) ? CLOSED_CODE : undefined);
+
   // An endpoint that needs the writer would fail every probe, so partial failures are real.
   const isPartial = getChecks(answer.value).ok > 0;
   if (isComparable && (isPartial || !mayLackWriter(answer.value))) return cutShort ?? known(getChecks(answer.value));
@@ -81,6 +84,7 @@ export function countTargetChecks(
   if (isPartial) return known(getChecks(answer.value));
   // A standby that has users of its own must pass without the writer.
   if (isComparable && servesBoth(app) && to === app.standby) return known(getChecks(answer.value));
+
   // Count the failures only if the endpoint is known not to need the writer. Otherwise an application whose endpoint
   // does need it, and whose file is older than the key, would get an objection to every move.
   if (needsWriter === undefined && !passedWhilePassive.includes(to) && !isTargetHealth(answer))
@@ -95,6 +99,7 @@ export function countTargetChecks(
     )
   )
     return unknown('its health endpoint may fail only because the writer does', WRITER_FAILS_CODE);
+
   return known(getChecks(answer.value));
 }
 

@@ -37,7 +37,8 @@ export function addSuccesses(
     ...listAddresses(history, app),
     ...[home, standby].filter((region) => isDirectSuccess(getApplicationAnswer(placement, region))),
   ]);
-  // If home answers 2xx, expect that of a standby without users too. A wrong guess is cheap: such a standby causes no page.
+  // If home answers 2xx, expect that of a standby without users too. A wrong guess is cheap: such a standby causes no
+  // page.
   if (addresses.has(home) && !servesBoth(app)) addresses.add(standby);
   // A 2xx of the standby, such as its maintenance page, does not show what the name answers while users are at home.
   const isLikeHome = addresses.has(home) || (hasFront(app) && listPossibleUserRegions(placement).includes(home));

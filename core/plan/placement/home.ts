@@ -58,8 +58,9 @@ export interface Probe {
   /** True if Muster ran out of a resource. The part might have answered, so home is not lost. */
   readonly isUnsent?: true;
   /**
-   * Set if the load balancer blocks Muster's probes (core/plan/health/closed.ts). `front` and `targets` name the indirect source of the
-   * result. Without a result, `alive` or `unknown` says whether the region shows any sign of life.
+   * Set if the load balancer blocks Muster's probes (core/plan/health/closed.ts). `front` and `targets` name the
+   * indirect source of the result. Without a result, `alive` or `unknown` says whether the region shows any sign of
+   * life.
    */
   readonly closed?: 'front' | 'targets' | 'alive' | 'unknown';
   readonly answeringEntrance?: AnsweringEntrance;

@@ -229,8 +229,8 @@ export function listUnnamedOrigins(placement: Placement): readonly string[] {
 export const CUT_SHORT_TEXT = 'some checks have no answer yet';
 
 /**
- * Returns whether the public name may have passed in another region than the one that DNS shows. The request made its own
- * lookup, and a resolver's caches disagree while a record changes.
+ * Returns whether the public name may have passed in another region than the one that DNS shows. The request made its
+ * own lookup, and a resolver's caches disagree while a record changes.
  */
 const mayNamePassElsewhere = ({ regions, users }: Placement, region: string): boolean =>
   users.known &&

@@ -57,11 +57,13 @@ export function toRoutingPlacement(
   const { isIncomplete, isPartlyElsewhere, hasSilentResolver, unlocatedReason } = traffic.known
     ? traffic.value
     : ({} as Partial<TrafficObserved>);
+
   // Report a driver failure only if it has a code. Without a code, the whole observation timed out, and the driver may
   // be fine.
   const switchFailure = traffic.known ? traffic.value.switchFailure : traffic;
   const driverFields = hasTrafficDriver(app.traffic) &&
     switchFailure?.code !== undefined && { trafficSwitchFailure: switchFailure };
+
   const toUnknown = (why: string) => ({ ...unknown(why), at: traffic.at });
   const unlocatedField = isRoutedByHand(app.traffic) &&
     (!traffic.known || toRoutedRegions(traffic.value, app).length === 0) && { unlocatedUsers: { home: app.home } };
@@ -69,11 +71,13 @@ export function toRoutingPlacement(
   const mayBePartlyProxied = unlocatedField && unlocatedReason !== undefined && app.verify.regionHeader === undefined;
   const areOnlySomeUsersServed =
     isPartlyElsewhere && !mayBePartlyProxied && publicHealth.known && publicHealth.value.result === 'ok';
+
   // Without a hosted zone, an outage also removes the response header that names the region. Record that users fail, in
   // an unknown region.
   const doUsersFail = publicHealth.known && publicHealth.value.result !== 'ok';
   if (!hasZone(app.traffic) && (isIncomplete || !traffic.known) && doUsersFail)
     return { ...driverFields, ...unlocatedField, dns: { known: true, value: [], at: traffic.at }, users: publicHealth };
+
   return {
     ...driverFields,
     ...unlocatedField,
@@ -180,6 +184,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
         return observed === undefined ? [] : [[name, mapKnownValue({ ...observed, at }, toServiceCount)]];
       }),
     );
+
   const standbyCluster = database?.known === true ? database.value.standbyCluster : database;
   const answeringEntrance = findAnsweringEntrance(home.probes);
   const placement: Placement = {
@@ -208,6 +213,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
       },
     },
   };
+
   const isPromoted = servesBoth(app) && areRecordsPromoted(app, topology);
   return withEndpointVerified(withUsersInBothRegions(placement, app, isPromoted), topology.isEndpointVerified === true);
 }

@@ -49,11 +49,14 @@ export interface Topology {
   /** `undefined`: the application has no database. */
   readonly database: Observed<DatabaseObserved> | undefined;
   /**
-   * The database as RDS in home reports it, with the sides exchanged as for a failback (core/plan/direction.ts). `standbyCluster`
-   * and the lag are therefore home's. Absent if the plan does not need it.
+   * The database as RDS in home reports it, with the sides exchanged as for a failback (core/plan/direction.ts).
+   * `standbyCluster` and the lag are therefore home's. Absent if the plan does not need it.
    */
   readonly homeDatabase?: Observed<DatabaseObserved>;
-  /** The replication of each store to the standby, in the order of core/data/stores.ts. Absent if Muster did not read it. */
+  /**
+   * The replication of each store to the standby, in the order of core/data/stores.ts. Absent if Muster did not read
+   * it.
+   */
   readonly stores?: readonly Observed<StoreObserved>[];
   /** The stores' replication faults that the ledger recorded earlier. Absent if Muster did not read them. */
   readonly knownFaults?: readonly StoreCopyFaults[] | undefined;

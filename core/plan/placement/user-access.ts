@@ -143,6 +143,7 @@ function canNoRegionWrite(placement: Placement): boolean {
 function getAccessByRegion(placement: Placement): Observed<UserAccess> {
   const { dns, unlocatedUsers, users: publicHealth } = placement;
   if (!dns.known) return canNoRegionWrite(placement) ? known({ canWrite: 'none', regions: [] }) : unknown(dns.why);
+
   const regionAccesses = listPossibleUserRegions(placement).map((region) => ({
     region,
     writeAccess: canCurrentUsersWriteIn(placement, region),
@@ -151,6 +152,7 @@ function getAccessByRegion(placement: Placement): Observed<UserAccess> {
     writeAccess.known && writeAccess.value ? [region] : [],
   );
   const unknownAccess = regionAccesses.map(({ writeAccess: access }) => access).find((access) => !access.known);
+
   if (dns.value.length > 0) {
     if (doesFrontFailUnexplained(placement, regionAccesses)) return known({ canWrite: 'some', regions: [] });
     if (unknownAccess?.known === false)
@@ -160,10 +162,12 @@ function getAccessByRegion(placement: Placement): Observed<UserAccess> {
       regions: writableRegions,
     });
   }
+
   if (unlocatedUsers && isClosed(publicHealth)) return getAccessBehindClosedProxy(placement, unlocatedUsers.home);
   if (!publicHealth.known) return unknown(publicHealth.why);
   if (publicHealth.value.result !== 'ok')
     return known({ canWrite: getChecks(publicHealth.value).ok > 0 ? 'some' : 'none', regions: [] });
+
   // The public name works, but DNS shows no region. Any writable region with a matching signature may be the origin.
   const servingRegions = Object.keys(placement.regions).filter((region) => {
     const serving = isServing(placement, region);
@@ -184,6 +188,7 @@ function getAccessByRegion(placement: Placement): Observed<UserAccess> {
   );
   const originCount = new Set([...possibleOrigins, ...listUnnamedOrigins(placement), ...unreadOrigins]).size;
   if (possibleOrigins.length > 0) return known({ canWrite: 'all', regions: originCount === 1 ? possibleOrigins : [] });
+
   // A load balancer that admits only the proxy leaves the proxy's answer as the only evidence.
   if (unlocatedUsers && unknownAccess?.code === CLOSED_CODE) return known({ canWrite: 'all', regions: [] });
   // A proxy may answer from its cache after its origin is lost.

@@ -46,7 +46,9 @@ export interface UsersObserved {
   readonly isNameClosed?: true;
   /** True if `canWrite` is `some` only according to target health. No probe passed, so all users may be failing. */
   readonly mayAllFail?: true;
-  /** True if the diagnosis was uncertain when the reconciler recorded this observation (core/steps/diagnosis/doubts.ts). */
+  /**
+   * True if the diagnosis was uncertain when the reconciler recorded this observation (core/steps/diagnosis/doubts.ts).
+   */
   readonly isDoubted?: true;
   /** True if the target's application or database failed, in a doubted observation after `verify`. */
   readonly isTargetFailing?: true;

@@ -28,6 +28,7 @@ export async function awaitBlockedRead(
   const { app, elapsed_s, state } = context;
   const accessBlocker = findAccessBlocker(attempt, app);
   if (accessBlocker !== undefined) return pauseOrEndUnconfirmed(attempt, accessBlocker);
+
   const { call, says } = failedRead;
   const ownPause = decision?.do === 'pause' ? decision : undefined;
   const hasTimeLimit = decision?.do !== 'wait' || !decision.ignoresTimeLimit;
@@ -36,6 +37,7 @@ export async function awaitBlockedRead(
     const why = decision?.do === 'wait' ? decision.why : says;
     return pauseOrEndUnconfirmed(attempt, ownPause?.why ?? `not finished after ${formatElapsed(context)}: ${why}`);
   }
+
   const hasLasted = elapsed_s >= ASK_AFTER_STALL_S && secondsSince(state?.blockedAt, now_ms) >= ASK_AFTER_SHOWN_S;
   const mayAsk = !step.isShortcut && getRunMode(operation.plan) !== 'rehearsal';
   const { pause, progress } = state ?? {};
@@ -51,6 +53,7 @@ export async function awaitBlockedRead(
     const options = { ...ownPause?.options, isStalled: true, refusedCall: call } as const;
     return pauseStep(deps, operation, step.definition.id, says, now_ms, options);
   }
+
   await recordProgressIfDue(attempt, context, { says, isStalled: true, failedRead });
   return repeatIn(getNextPollDelay_s(context));
 }

@@ -25,6 +25,7 @@ export async function applyHold(
     if (getRunMode(operation.plan) === 'rehearsal' || (runsWithoutApproval && step.definition.isRolledBack))
       return finishStep(deps, operation, id, 'unconfirmed', withheldReason);
     if (context.state?.pause !== undefined && !isAskingAboutStall(context.state)) return HOLD_WAIT_RESULT;
+
     const byHand =
       operation.noReturn === undefined
         ? 'press Abort'
@@ -32,6 +33,7 @@ export async function applyHold(
     const why = `${withheldReason}, so Muster changes nothing more. Deploy the former mode and press Retry, or ${byHand}`;
     return pauseStep(deps, operation, id, why, now_ms);
   }
+
   const needsOldRegion = step.needsOldRegion?.(operation) === true;
   const mustFinish = step.needsDecisionAtLimit?.(operation) === true;
   const heldStep = { id, runsWithoutApproval, needsOldRegion, mustFinish, state: context.state };
@@ -53,6 +55,7 @@ export async function applyHold(
     const result = await replanAndAsk(step, deps, context, hold.why, operation.plan.from);
     if (result !== undefined) return result;
   }
+
   const replanReason = step.findReplanReason?.(context);
   return replanReason === undefined ? undefined : replanAndAsk(step, deps, context, replanReason);
 }

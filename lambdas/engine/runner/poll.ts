@@ -40,6 +40,7 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     observeUntil_ms: invokedAt_ms + OBSERVE_DEADLINE_MS,
   };
   const isOutOfTime = (ahead_s = 0): boolean => deps.getNow_ms() + 1000 * ahead_s - invokedAt_ms >= MAX_POLLING_MS;
+
   let ledgerReadAt_ms = 0;
   let cachedOperation: Operation | undefined;
   let lastFullObservation: PreviousObservation | undefined;
@@ -52,6 +53,7 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
       lastFullObservation !== undefined && pollStart_ms - lastFullObservation.at_ms < OBSERVATION_TTL_MS
         ? lastFullObservation
         : undefined;
+
     const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + CHANGE_DEADLINE_MS };
     const initialRequestCount = getApplicationRequestCount();
     const result = await runStep(step, input, attemptDeps, {
@@ -61,10 +63,12 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     if (!isCacheFresh) ledgerReadAt_ms = pollStart_ms;
     const { status, wait_s, operation, reusable } = result;
     if (status !== 'again' || operation === undefined) return { status, wait_s };
+
     cachedOperation = reusable === undefined ? undefined : operation;
     if (reusable === undefined) lastFullObservation = undefined;
     else if (previousObservation === undefined)
       lastFullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
+
     // Keep the minimum interval between invocations, which protects the execution's history limit. The time that this
     // invocation has used counts towards it.
     const reinvokeIn = (desired_s: number): StepResult => {
@@ -75,12 +79,14 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     const cooldown_s = step.getRequestCooldown_s?.(requestCount, operation, deps.getNow_ms()) ?? 0;
     const delay_s = Math.max(wait_s, cooldown_s);
     if (result.isPaused === true || delay_s > MAX_SLEEP_S) return reinvokeIn(delay_s);
+
     throttleCount = result.isThrottled === true ? throttleCount + 1 : 0;
     const minInterval_s = getJitteredMinInterval_s(step, operation, deps);
     const defaultInterval_s = step.pollInterval_s ?? Math.min(MAX_DEFAULT_INTERVAL_S, wait_s);
     const backoff_s =
       throttleCount === 0 ? 0 : getThrottleBackoff_s(throttleCount, deps.getRandom(), step.pollInterval_s === 1);
     const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s, cooldown_s);
+
     // Return to the state machine once the polling time is used up. While the move causes downtime, return instead of
     // sleeping past that time, so that users do not wait for both the sleep and the next invocation.
     const areUsersStopped = step.pollInterval_s === 1 && needsWritesStopped(operation.plan);
