@@ -1,13 +1,13 @@
 import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { getApprovalRule } from '../../core/engine/approvals/approvals.ts';
 import {
   findOpenVetoWindow,
   formatArmedHold,
   getVetoWindowEnd,
   isApprovedByMuster,
 } from '../../core/engine/approvals/armed.ts';
+import { getApprovalRule } from '../../core/engine/approvals/rule.ts';
 import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/approvals/solo-approval.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
 import { isGroupRound, needsGroupApproval } from '../../core/engine/groups/groups.ts';

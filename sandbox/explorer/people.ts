@@ -1,4 +1,4 @@
-import { findPauseDecision } from '../../core/engine/approvals/approvals.ts';
+import { findPauseDecision } from '../../core/engine/approvals/pause-decision.ts';
 import type { StepState } from '../../core/engine/folds/steps.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listPausedSteps } from '../../core/slack/messages/state.ts';

@@ -1,4 +1,4 @@
-import { findPauseDecision } from '../../core/engine/approvals/approvals.ts';
+import { findPauseDecision } from '../../core/engine/approvals/pause-decision.ts';
 import { getStepRules } from '../../core/engine/runner/steps.ts';
 import { listPausedSteps } from '../../core/slack/messages/state.ts';
 import { getAnswer } from '../world/own-functions.ts';

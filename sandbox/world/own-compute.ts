@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { getMoveRules } from '../../core/data/kinds.ts';
-import { findPauseDecision } from '../../core/engine/approvals/approvals.ts';
+import { findPauseDecision } from '../../core/engine/approvals/pause-decision.ts';
 import { findFenceHolder } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { lacksServices } from '../../core/plan/capacity/without-services.ts';

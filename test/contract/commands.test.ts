@@ -59,7 +59,7 @@ describe.each(rows)('/dr $name', (row) => {
     );
     if (row.operationKind === undefined) return;
     expect(findCommandByModal(row.operationKind)).toBe(row);
-    // Refusals name the command that starts a kind of operation by the kind (core/engine/approvals/approvals.ts).
+    // Refusals name the command that starts a kind of operation by the kind (core/engine/approvals/votes.ts).
     expect([row.operationKind, OPERATION_KINDS]).toEqual([name, expect.arrayContaining([name])]);
     expect(row.role).not.toBe('anyone');
   });

@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
-import { createVotingContext, evaluateQuorum, findPauseDecision } from '../approvals/approvals.ts';
+import { findPauseDecision } from '../approvals/pause-decision.ts';
+import { createVotingContext, evaluateQuorum } from '../approvals/quorum.ts';
 import type { Vote } from '../folds/rounds.ts';
 import type { StepState } from '../folds/steps.ts';
 import { findApprovedRound, type Operation } from '../operation.ts';

@@ -1,8 +1,8 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isOutage } from '../../plan/placement/users.ts';
 import { isMove } from '../../plan/plan.ts';
-import { getApprovalRule } from '../approvals/approvals.ts';
 import { getFactsObservedAt } from '../approvals/freshness.ts';
+import { getApprovalRule } from '../approvals/rule.ts';
 import { isHomeLost } from '../folds/lost-region.ts';
 import type { StepState } from '../folds/steps.ts';
 import { findApprovedRound, type Operation } from '../operation.ts';

@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { isWriterMove } from '../../data/kinds.ts';
-import { findPauseDecision } from '../../engine/approvals/approvals.ts';
+import { findPauseDecision } from '../../engine/approvals/pause-decision.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups/groups.ts';

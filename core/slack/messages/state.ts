@@ -1,17 +1,17 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { formatNamesById, type Identity, listIdentities } from '../../base/people.ts';
+import { isArmedRequest } from '../../engine/approvals/armed.ts';
 import {
   createVotingContext,
   evaluateQuorum,
-  getApprovalRule,
-  listEligibleApprovers,
   listRemainingApprovers,
   type QuorumState,
-} from '../../engine/approvals/approvals.ts';
-import { isArmedRequest } from '../../engine/approvals/armed.ts';
+} from '../../engine/approvals/quorum.ts';
 import { getDeclineEffect } from '../../engine/approvals/rounds.ts';
+import { getApprovalRule } from '../../engine/approvals/rule.ts';
 import { getSoloApprovalAllowedAt } from '../../engine/approvals/solo-approval.ts';
+import { listEligibleApprovers } from '../../engine/approvals/voters.ts';
 import type { ApprovalRound } from '../../engine/folds/rounds.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';

@@ -1,5 +1,5 @@
-import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/approvals.ts';
 import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/approvals/armed.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/quorum.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { foldAbort } from '../../../core/engine/runner/abort.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';

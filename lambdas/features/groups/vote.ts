@@ -3,7 +3,8 @@ import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
-import { createVotingContext, evaluateVote, type VoteEvaluation } from '../../../core/engine/approvals/approvals.ts';
+import { createVotingContext } from '../../../core/engine/approvals/quorum.ts';
+import { evaluateVote, type VoteEvaluation } from '../../../core/engine/approvals/votes.ts';
 import { formatList } from '../../../core/engine/format/block-kit.ts';
 import { isGroupRound, needsGroupApproval } from '../../../core/engine/groups/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';

@@ -1,6 +1,7 @@
 import { findKindTraits } from '../../../core/base/kinds.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
-import { createVotingContext, evaluateVote } from '../../../core/engine/approvals/approvals.ts';
+import { createVotingContext } from '../../../core/engine/approvals/quorum.ts';
+import { evaluateVote } from '../../../core/engine/approvals/votes.ts';
 import { isApproval } from '../../../core/engine/folds/rounds.ts';
 import { escapeEntities, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';

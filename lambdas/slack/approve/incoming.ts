@@ -1,4 +1,4 @@
-import type { VoteRequest } from '../../../core/engine/approvals/approvals.ts';
+import type { VoteRequest } from '../../../core/engine/approvals/votes.ts';
 import type { VoteChoice } from '../../../core/engine/ledger/ledger.ts';
 import { CONFIRMATION_FIELDS } from '../../../core/plan/approval.ts';
 import { CONFIRM_MODAL, isVoteModal, needsConfirmationModal } from '../../../core/slack/inbound.ts';

@@ -1,5 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { listEligibleApprovers } from '../../../core/engine/approvals/approvals.ts';
+import { listEligibleApprovers } from '../../../core/engine/approvals/voters.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';

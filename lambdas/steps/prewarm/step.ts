@@ -2,8 +2,8 @@ import { planCapacityRaise, withMinimumAtDesired } from '../../../core/aws/capac
 import type { ClusterObserved, ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
-import { canRequestCount } from '../../../core/engine/approvals/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/approvals/armed.ts';
+import { canRequestCount } from '../../../core/engine/approvals/voters.ts';
 import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';

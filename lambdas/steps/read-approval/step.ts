@@ -1,4 +1,4 @@
-import { getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';

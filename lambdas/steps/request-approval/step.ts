@@ -1,6 +1,7 @@
-import { createVotingContext, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
 import { MUSTER_IDENTITY } from '../../../core/engine/approvals/armed.ts';
 import { readDraft } from '../../../core/engine/approvals/drafts.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/quorum.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';

@@ -1,5 +1,5 @@
 import { SIDES, type Side } from '../../../core/base/side.ts';
-import { findPauseDecision } from '../../../core/engine/approvals/approvals.ts';
+import { findPauseDecision } from '../../../core/engine/approvals/pause-decision.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';

@@ -1,4 +1,4 @@
-import { getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { CRASHES } from '../crashes.ts';

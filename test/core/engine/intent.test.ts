@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { findFenceLiftByWriter, hasTrafficPropagated } from '../../../core/engine/fence/lift.ts';
 import {
   findDecidingOperation,

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { OperationKind } from '../../../core/base/kinds.ts';
-import { getApprovalRule } from '../../../core/engine/approvals/approvals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { formatApprovalPage, PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
 import {
   findDuePage,

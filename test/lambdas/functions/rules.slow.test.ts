@@ -11,16 +11,27 @@ import { BEGINNINGS, WAYS, type Way } from './rules/ways.ts';
 import { RulesWorld } from './rules/world.ts';
 
 /** What a planted defect makes of the rules; nothing, but for the tests at the end of this file. */
-const planted = vi.hoisted(() => ({ by: {} as Planted }));
-vi.mock('../../../core/engine/approvals/approvals.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/approvals/approvals.ts')>();
-  return {
-    ...real,
-    evaluateVote: (...all: Parameters<typeof real.evaluateVote>) =>
-      (planted.by.judgeVote?.(real.evaluateVote) ?? real.evaluateVote)(...all),
-    evaluateQuorum: (...all: Parameters<typeof real.evaluateQuorum>) =>
-      (planted.by.quorum?.(real.evaluateQuorum) ?? real.evaluateQuorum)(...all),
+const planted = vi.hoisted(() => ({ by: {} as Planted, isEvaluatingVote: false }));
+vi.mock('../../../core/engine/approvals/votes.ts', async (load) => {
+  const real = await load<typeof import('../../../core/engine/approvals/votes.ts')>();
+  const evaluateVote: typeof real.evaluateVote = (...all) => {
+    planted.isEvaluatingVote = true;
+    try {
+      return (planted.by.judgeVote?.(real.evaluateVote) ?? real.evaluateVote)(...all);
+    } finally {
+      planted.isEvaluatingVote = false;
+    }
   };
+  return { ...real, evaluateVote };
+});
+vi.mock('../../../core/engine/approvals/quorum.ts', async (load) => {
+  const real = await load<typeof import('../../../core/engine/approvals/quorum.ts')>();
+  const evaluateQuorum: typeof real.evaluateQuorum = (...all) => {
+    // Votes are judged by the real quorum, so that a defect must show in what Muster does, and not just in a refusal.
+    if (planted.isEvaluatingVote) return real.evaluateQuorum(...all);
+    return (planted.by.quorum?.(real.evaluateQuorum) ?? real.evaluateQuorum)(...all);
+  };
+  return { ...real, evaluateQuorum };
 });
 vi.mock('../../../core/plan/targets.ts', async (load) => {
   const real = await load<typeof import('../../../core/plan/targets.ts')>();

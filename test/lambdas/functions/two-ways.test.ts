@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/approvals.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/quorum.ts';
 import { createTerms } from '../../../core/engine/approvals/terms.ts';
 import type { EventData } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { evaluateQuorum, evaluateVote, getApprovalRule } from '../../../../core/engine/approvals/approvals.ts';
+import { evaluateQuorum } from '../../../../core/engine/approvals/quorum.ts';
+import { getApprovalRule } from '../../../../core/engine/approvals/rule.ts';
+import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';

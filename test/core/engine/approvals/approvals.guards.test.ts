@@ -1,11 +1,9 @@
 import { expect, test } from 'vitest';
-import {
-  canRequestCount,
-  createVotingContext,
-  evaluateVote,
-  findPauseDecision,
-} from '../../../../core/engine/approvals/approvals.ts';
 import { findStaleApprovalReason } from '../../../../core/engine/approvals/freshness.ts';
+import { findPauseDecision } from '../../../../core/engine/approvals/pause-decision.ts';
+import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts';
+import { canRequestCount } from '../../../../core/engine/approvals/voters.ts';
+import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import { approvedOperation, config, fold, later, NONCE, opening, timed, vote } from '../../fixture.ts';
 import { FACTS, PLAN } from '../rounds-fixture.ts';
 

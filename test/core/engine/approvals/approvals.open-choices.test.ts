@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatRefusal } from '../../../../core/base/refusals.ts';
-import { createVotingContext, evaluateVote } from '../../../../core/engine/approvals/approvals.ts';
+import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts';
+import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { refuseAlreadyRunning } from '../../../../lambdas/operations/operation-lock.ts';
 import { noReturn } from '../../../lambdas/reconciler/operations.ts';

@@ -5,14 +5,11 @@ import {
   findOwnApproverWarnings,
   findOwnRequesterWarnings,
 } from '../../../../core/config/approvers.ts';
-import {
-  createVotingContext,
-  evaluateQuorum,
-  evaluateVote,
-  listEligibleApprovers,
-} from '../../../../core/engine/approvals/approvals.ts';
 import { checkDeletionQuorum } from '../../../../core/engine/approvals/deletion-quorum.ts';
+import { createVotingContext, evaluateQuorum } from '../../../../core/engine/approvals/quorum.ts';
 import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import { listEligibleApprovers } from '../../../../core/engine/approvals/voters.ts';
+import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { VoteChoice } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { acted } from '../../../lambdas/steps/fixture.ts';

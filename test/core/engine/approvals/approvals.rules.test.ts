@@ -1,17 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { ApprovalConfig } from '../../../../core/base/config/schema.ts';
 import {
-  canRequestCount,
-  checkCanStop,
-  checkTypedConfirmation,
   createVotingContext,
   evaluateQuorum,
-  evaluateVote,
-  formatSingleApproverWarning,
-  getApprovalRule,
   listRemainingApprovers,
-  type VoteRequest,
-} from '../../../../core/engine/approvals/approvals.ts';
+} from '../../../../core/engine/approvals/quorum.ts';
+import { formatSingleApproverWarning, getApprovalRule } from '../../../../core/engine/approvals/rule.ts';
 import {
   findSoloVote,
   getRequiredConfirmation,
@@ -19,6 +13,9 @@ import {
   haveAllPagesFailed,
 } from '../../../../core/engine/approvals/solo-approval.ts';
 import type { Terms } from '../../../../core/engine/approvals/terms.ts';
+import { checkTypedConfirmation } from '../../../../core/engine/approvals/typed-confirmation.ts';
+import { canRequestCount } from '../../../../core/engine/approvals/voters.ts';
+import { checkCanStop, evaluateVote, type VoteRequest } from '../../../../core/engine/approvals/votes.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { evaluateGate, getPauseDeadline, hasQuorum } from '../../../../core/engine/runner/gate.ts';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';

@@ -5,12 +5,11 @@ import { checkRole, checkSlackAccount, findIdentity } from '../../../../core/bas
 import {
   createVotingContext,
   evaluateQuorum,
-  evaluateVote,
   formatRemainingApprovers,
-  getApprovalRule,
-  type VoteRequest,
-} from '../../../../core/engine/approvals/approvals.ts';
+} from '../../../../core/engine/approvals/quorum.ts';
+import { getApprovalRule } from '../../../../core/engine/approvals/rule.ts';
 import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import { evaluateVote, type VoteRequest } from '../../../../core/engine/approvals/votes.ts';
 import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';

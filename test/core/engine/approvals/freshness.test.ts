@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { isRequestCountedAsVote } from '../../../../core/engine/approvals/approvals.ts';
 import { findStaleApprovalReason } from '../../../../core/engine/approvals/freshness.ts';
+import { isRequestCountedAsVote } from '../../../../core/engine/approvals/quorum.ts';
 import { ended } from '../../../lambdas/steps/fixture.ts';
 import { approvedOperation, config, fold, later, opening, planned, START, timed } from '../../fixture.ts';
 

@@ -1,14 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import {
-  canRequestCount,
   createVotingContext,
   evaluateQuorum,
-  evaluateVote,
   formatRemainingApprovers,
-  getApprovalRule,
-  type VoteRequest,
-} from '../../../../core/engine/approvals/approvals.ts';
+} from '../../../../core/engine/approvals/quorum.ts';
+import { getApprovalRule } from '../../../../core/engine/approvals/rule.ts';
 import {
   areSameTerms,
   createTerms,
@@ -16,6 +13,8 @@ import {
   hashTerms,
   type Terms,
 } from '../../../../core/engine/approvals/terms.ts';
+import { canRequestCount } from '../../../../core/engine/approvals/voters.ts';
+import { evaluateVote, type VoteRequest } from '../../../../core/engine/approvals/votes.ts';
 import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
 import { evaluateGate, hasQuorum } from '../../../../core/engine/runner/gate.ts';

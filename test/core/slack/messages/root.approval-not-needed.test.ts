@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { createVotingContext, evaluateVote } from '../../../../core/engine/approvals/approvals.ts';
+import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts';
+import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import { getCurrentRound } from '../../../../core/engine/operation.ts';
 import { evaluateGate } from '../../../../core/engine/runner/gate.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import { createVotingContext, evaluateVote } from '../../../../core/engine/approvals/approvals.ts';
 import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
+import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts';
+import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/growing-loss.ts';
 import { findArmedObjection } from '../../../../lambdas/engine/runner/armed-approval.ts';

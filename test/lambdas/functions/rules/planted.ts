@@ -1,7 +1,8 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
-import type { evaluateQuorum, evaluateVote } from '../../../../core/engine/approvals/approvals.ts';
 import type { findStaleApprovalReason } from '../../../../core/engine/approvals/freshness.ts';
+import type { evaluateQuorum } from '../../../../core/engine/approvals/quorum.ts';
 import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import type { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
 import type { foldAbort } from '../../../../core/engine/runner/abort.ts';
 import { orientAppForMove } from '../../../../core/plan/direction.ts';
