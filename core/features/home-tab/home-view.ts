@@ -38,6 +38,7 @@ export function renderHomeView(
   const readOverviews = overviews.flatMap((overview) => ('why' in overview ? [] : [overview]));
   const questions = listQuestions(readOverviews, reader, config, now);
   const rows = listHomeRows(overviews, config, now);
+
   const topBlocks = [
     kit.sectionWithButton(
       `From Muster’s records, as of ${formatSlackDateTime(now)}. This tab does not update by itself.`,
@@ -50,9 +51,11 @@ export function renderHomeView(
     kit.header('Applications'),
     ...renderGroupOffers(rows, config),
   ];
+
   const shownRows = rows.slice(0, kit.SLACK_LIMITS.modalBlocks - topBlocks.length - 1);
   const omittedCount = rows.length - shownRows.length;
   const omittedText = omittedCount === 0 ? '' : `${formatCount(omittedCount, 'more application')} did not fit. `;
+
   return {
     type: 'home',
     blocks: [

@@ -32,6 +32,7 @@ export function renderPickerModal(
       ),
       value,
     }));
+
   const withheldReason = mayRun({ mode: 'drill' }, kind) ? 'A drill needs `mode: drill` or `move`.' : MANUAL_MOVE_LINE;
   const lines = [
     ...(downApplications.length === 0 ? [] : [`*Reported as down:* ${formatList(downApplications, 8)}.`]),
@@ -41,9 +42,11 @@ export function renderPickerModal(
     ...(options.length === 0 ? [] : ['Continue shows the plan. Nothing starts yet.']),
     ...(applications.length > MAX_OPTIONS ? [`If yours is not listed, type its name after \`/dr ${kind}\`.`] : []),
   ];
+
   // Slack refuses a select without options.
   if (options.length === 0)
     return renderModalView(PICKER_MODAL, { typed: commandText }, capitalize(kind), [section(lines.join('\n'))]);
+
   const element = { type: 'static_select', action_id: 'value', options } as const;
   const input = {
     type: 'input',

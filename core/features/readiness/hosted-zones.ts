@@ -63,6 +63,7 @@ export async function readHostedZones(
     (hosts.some((host) => isInZone(host, Name)) ? 4 : 0) +
     (Config.PrivateZone ? (isPublicFirst ? -2 : 2) : 0) +
     (hasZone(app.traffic) && Id === app.traffic.hostedZoneId ? 1 : 0);
+
   const zones: HostedZone[] = [];
   const isUnrelated = (zone: ListedZone): boolean =>
     rank(zone) === 0 &&
@@ -75,6 +76,7 @@ export async function readHostedZones(
     const calls = countPages(listedZone) + (listedZone.Config.PrivateZone ? 1 : 0);
     if (calls > callsLeft) continue;
     callsLeft -= calls;
+
     const isOnlyOfEntrance =
       isUnrelated(listedZone) &&
       listFurtherEntrances(app.traffic).some(({ hostedZoneId }) => hostedZoneId === listedZone.Id);
@@ -90,12 +92,14 @@ export async function readHostedZones(
     );
     if (zone !== undefined) zones.push(zone);
   }
+
   const foreignIds = listForeignZones(app.traffic).map(({ hostedZoneId }) => hostedZoneId);
   for (const Id of foreignIds) {
     // The check of the record sets reports a role that fails.
     const zone = await ignoreZoneRoleFailure(ignoreAbsent(readForeignZone(read, Id, MAX_CALLS / foreignIds.length)));
     if (zone !== undefined) zones.push(zone);
   }
+
   const unreadIds = [...listed.map(({ Id }) => Id), ...foreignIds].flatMap((Id) =>
     zones.some(({ id }) => id === Id) ? [] : Id,
   );

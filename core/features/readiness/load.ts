@@ -41,12 +41,14 @@ export async function sampleFleetLoad(
       const read = await getReader(app);
       if (await isSumMisleading(app, read, () => hasRaisedCounts(application, app)))
         return previousLoad === undefined ? [] : [previousLoad];
+
       const countPromises = app.services.map((service) =>
         LOAD_READERS[service.kind].readDesiredCount(read, app, service.name),
       );
       const counts = await Promise.all(countPromises).catch(() => undefined);
       // Keep the previous samples if a read fails, because the unreachable region may be the one that had the load.
       if (counts === undefined) return previousLoad === undefined ? [] : [previousLoad];
+
       // Readiness also runs after a change. The runs of one hour make one sample, so that 24 of them cover a day.
       const isSameHour = previousLoad?.at.slice(0, 13) === now.slice(0, 13);
       const services = app.services.map(({ name }, index): ServiceLoad => {
@@ -58,6 +60,7 @@ export async function sampleFleetLoad(
       return [{ application, at: now, services }];
     }),
   );
+
   const loads = loadLists.flat();
   return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
 }

@@ -73,6 +73,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
   const { requester, reason, draftedAt, requestedAt = draftedAt } = operation.request;
   const metrics = toPastRunMetrics(operation, getApprovedApp(operation));
   const firstApproval = rounds.find(({ decision }) => decision?.outcome === 'approved')?.decision;
+
   return {
     id,
     application,

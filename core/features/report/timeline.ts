@@ -31,6 +31,7 @@ export function buildTimeline(operation: Operation): readonly TimelineSpan[] {
     outcome: 'instant',
     detail,
   });
+
   const approvalSpans = rounds.map(
     ({ round, askedAt, decision, why }): TimelineSpan => ({
       at: askedAt,
@@ -41,6 +42,7 @@ export function buildTimeline(operation: Operation): readonly TimelineSpan[] {
       detail: why ?? '',
     }),
   );
+
   const stepSpans = [...steps.values()]
     .filter(({ step }) => step !== 'report' && step !== 'request-approval' && step !== 'read-approval')
     .map(
@@ -53,6 +55,7 @@ export function buildTimeline(operation: Operation): readonly TimelineSpan[] {
         detail,
       }),
     );
+
   return [
     toInstantSpan(draftedAt, 'Planned'),
     ...approvalSpans,

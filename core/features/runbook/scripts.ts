@@ -47,6 +47,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
     ],
     ['failover', 'forced: what was not copied is lost'],
   ];
+
   const renderScript = (
     fileName: string,
     to: Side,
@@ -66,6 +67,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
       ...mainBashParts,
     ].join('\n\n')}\n`,
   });
+
   return [
     renderScript(
       PROMOTE_SCRIPT_NAME,

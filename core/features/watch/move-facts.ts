@@ -41,10 +41,12 @@ function toFacts(evidence: Evidence, { home, standby }: Regions, lacksAccess: bo
   const { failingRegion, objection, silentTargets = [], users } = evidence;
   const { doOnlyUsersFail } = getProbeFacts(evidence);
   const doUsersFail = users ? isOutage(users) : evidence.hasFailedCheck === true;
+
   // A take-out or a second promote removes a known cause, whatever the checks of the target show.
   const isCauseUnknown = failingRegion === undefined && evidence.setBack === undefined;
   const isNoBetter = (region: string): boolean =>
     isCauseUnknown && (silentTargets.includes(region) || (objection?.to === region && objection.shouldStay));
+
   const place = findPlace(evidence, { home, standby });
   const failingSide = failingRegion?.otherRegion === home ? 'standby-fails' : 'home-fails';
   return {

@@ -25,6 +25,7 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   if (app?.armed === undefined) return createArmedHold('needs-people', 'it is not armed');
   const earlyHold = findHoldBeforePlan(await readArmedFacts(ledger, application, app));
   if (earlyHold !== undefined) return earlyHold;
+
   const id = createOperationId(`promote-${application}`, Date.now() / 1000, MUSTER_IDENTITY);
   const planResult = await planOperation(deps, {
     id,
@@ -34,6 +35,7 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
     isLiveDrill: false,
   });
   if (!planResult.ok) return toHold(planResult.failure);
+
   await recordDraft(deps, id, {
     ...planResult.value.draft,
     requester: MUSTER_IDENTITY,
@@ -42,10 +44,12 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   });
   const refusal = await planResult.value.recheck(() => Promise.resolve());
   if (refusal !== undefined) return toHold(refusal);
+
   const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
   if (operation === undefined) return createArmedHold('needs-people', 'it could make no plan');
   const decision = decideArmedPromote(facts, operation);
   if (decision.does === 'hold') return decision;
+
   const reason = `${app.home} is silent, and Route 53 sends users to ${app.standby}`;
   const input = { requester: MUSTER_IDENTITY, shownRevision: operation.request.revision, region: app.standby, reason };
   const result = await requestOperation(deps, operation, input, Date.now());

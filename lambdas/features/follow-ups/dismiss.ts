@@ -20,6 +20,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
   const { operations } = await loadOperationsBackTo(ledger, application, undefined, {
     initialCount: STATUS_OPERATION_COUNT,
   });
+
   let openFollowUps: readonly FollowUp[] = [];
   let dismissed: FollowUp | undefined;
   let isDuplicate = false;
@@ -35,6 +36,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
       data: { kind: dismissed.kind, operation: dismissed.operation, command: triggerId },
     };
   });
+
   // The command was delivered twice, and the first delivery was answered.
   if (isDuplicate) return;
   if (dismissed === undefined) {
@@ -46,6 +48,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
         : refuse('entry-unknown', { application, kinds: kindsText, first: firstFollowUp.kind });
     return showRefusal(context, request, refusal);
   }
+
   const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(withoutRebuildAdvice(dismissed), config.deployment.runbookUrl)}`;
   const warning = await postToChannelOrWarn(context, { text, blocks: [] });
   await respondWithData(context, request, {

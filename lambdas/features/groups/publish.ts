@@ -46,6 +46,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   if (firstSnapshot === undefined) return;
   const members = snapshots.map(({ operation }) => operation);
   const view = { group, members, config, now: new Date(deps.getNow_ms()).toISOString() };
+
   const previousRoot = findGroupMessage(firstSnapshot.viewEvents);
   const maxRequestAge_s = Math.max(
     ...members.map(({ request }) => secondsSince(request.requestedAt, deps.getNow_ms())),
@@ -56,10 +57,12 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     members.some(({ rounds, ended }) => !ended && !rounds.length)
   )
     return;
+
   const status = getGroupStatus(view);
   const message = renderGroupMessage(view, status);
   const hasChanged = deps.publishedCache.get(group.id)?.renderedJson !== JSON.stringify(message);
   let root = await postOrUpdateRootMessage(deps, group, message, previousRoot);
+
   const notifications = firstSnapshot.viewEvents.filter((event) => event.type === 'group-notified');
   await updateGroupQuestions(
     deps,
@@ -68,6 +71,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     status.notificationKeys,
     hasChanged ? message.blocks : undefined,
   );
+
   let question: GroupQuestion | undefined;
   /**
    * Sends a notification unless one of its keys has been notified already. Keys that join within the batch window are
@@ -86,6 +90,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
       data,
     }));
   };
+
   const replyInThread = async (lines: readonly string[], dedupeKey: string, isBroadcast = false): Promise<void> => {
     for (const [index, text] of packLines(lines, SLACK_LIMITS.text).entries()) {
       await deps.sleep(POST_INTERVAL_MS);
@@ -103,11 +108,13 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
       throwIfRetryable(result);
     }
   };
+
   const plans = members.map((member) => toMemberPlan(member, config));
   await notifyOnce(['list'], (dedupeKey) => replyInThread(formatMemberLines(group, plans), dedupeKey));
   await notifyOnce(status.notificationKeys.includes('end') ? ['ends'] : [], (dedupeKey) =>
     replyInThread(formatMemberSummaryLines(members, config, view.now), dedupeKey),
   );
+
   // A newly posted message has already notified people. After an edit, they need a separate reply.
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
   const mentions = formatMentionPrefix(status.peopleToNotify, MAX_GROUP_MENTIONS);
@@ -116,6 +123,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     if (!isNewlyPostedInChannel && status.buttons.length > 0)
       question = await askInThread(deps, root, message.blocks, text, `${dedupeKey}/0`);
     if (!isNewlyPostedInChannel && question === undefined) await replyInThread([text], dedupeKey, true);
+
     if (root.channel === config.slack.channel || status.buttons.length === 0) return;
     const recipients = status.peopleToNotify.filter(
       ({ id, slack: accounts }) => id !== firstSnapshot.operation.request.requester && accounts[0],
@@ -124,9 +132,11 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
       for (const account of await dropGuests(slack, accounts.slice(0, 1)))
         throwIfRetryable(await slack.postMessage(account, message, { dedupeKey }));
   });
+
   const firstPost = notifications.find(({ data }) => data.keys.some((key) => status.notificationKeys.includes(key)));
   for (const { keys, lines } of listTeamNotices(view, firstPost?.data.keys ?? status.notificationKeys))
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
+
   const homeBackMember = snapshots.find(
     ({ operation, op: opEvents }) => findHomeBackEvent(operation, opEvents) !== undefined,
   )?.operation;
@@ -136,6 +146,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     const text = `${mentions}*${homeBackMember?.plan.from} is back.*${formatStopByPeopleNote(members)} The applications of ${group.name} stay in ${homeBackMember?.plan.to} until you move each home: \`/dr failback ${group.name}\` lists them in a safe order.`;
     await replyInThread([text], dedupeKey, true);
   });
+
   const notifiedKeys = notifications.flatMap(({ data }) => data.keys);
   const snapshotsWithoutMessage = snapshots.filter(
     ({ operation, viewEvents }) =>
@@ -144,11 +155,13 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   // The dedupe key includes the key count, so that a retry with additional lines is not dropped as a duplicate.
   for (const { keys, lines, isBroadcast } of listGroupNotices(group, snapshotsWithoutMessage, notifiedKeys, config))
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, `${dedupeKey}/${keys.length}`, isBroadcast));
+
   if (buildRefusedVotesNotice(snapshots, notifiedKeys, config).keys.length > 0) {
     await deps.sleep(VOTE_BATCH_WINDOW_MS);
     const { lines, keys } = buildRefusedVotesNotice(await loadMemberSnapshots(deps, group), notifiedKeys, config);
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
   }
+
   await runAllToEnd(snapshotsWithoutMessage, async ({ operation, op: opEvents, votes, viewEvents }) => {
     const data = { opSeq: opEvents.length, voteSeq: votes.length, isOfGroup: true } as const;
     const lastCursor = viewEvents.findLast((event) => event.type === 'thread-told')?.data;

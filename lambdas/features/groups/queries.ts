@@ -48,6 +48,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
     const app = context.config.applications[application];
     return Promise.all([previewPromote(context, application), app && readReadinessNotice(context, application, app)]);
   });
+
   const results = entries.map((entry, index) => {
     const timeoutDetails = { why: 'it could not be planned in time', application: entry.application };
     const [choices, readiness] = previews[index] ?? [err(refuse('not-started', timeoutDetails))];
@@ -63,6 +64,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
       isInStandby: !choices.ok && choices.failure.code === 'already-promoted',
     };
   });
+
   const leftOutMembers = results.flatMap(({ application, wave, why, isAwaited, isInStandby }): LeftOutMember[] =>
     why === undefined
       ? []
@@ -75,6 +77,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
     { id: '', name, members, leftOut: leftOutMembers },
     proposals,
   );
+
   const plans = proposals
     .filter(({ plan }) => group.members.some(({ application }) => application === plan.application))
     .map(({ plan, facts }) => {
@@ -84,12 +87,14 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
       );
       return { plan, facts, warnings: [...notReady, ...leftBehind, ...(facts.warnings ?? []).map(escapeEntities)] };
     });
+
   const at = new Date().toISOString();
   const applications = results.flatMap(({ application, wave, choices }) => {
     const why = group.leftOut.find((member) => member.application === application)?.why ?? null;
     const app = context.config.applications[application];
     return app ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: why }] : [];
   });
+
   const text = [
     `*Plan of the group ${name}.* Nothing has started.`,
     ...lines.formatGroupSummary(group, plans),

@@ -12,6 +12,7 @@ export const queryGroupReport: Query<'report'> = async function* ({ config, ledg
   const entries = listGroupMembers(config, nameOrId);
   const namesOrIds = entries.map((entry) => (group === nameOrId ? entry.application : entry.operation));
   const loaded = await (group === nameOrId ? loadNewestOperations : loadOperations)(ledger, namesOrIds);
+
   // Skip applications that were excluded from the group's request. They have only a draft operation.
   const operations = loaded.flatMap((member) => (member?.request.requestedAt === undefined ? [] : [member]));
   if (operations.length === 0) {
@@ -25,6 +26,7 @@ export const queryGroupReport: Query<'report'> = async function* ({ config, ledg
     yield { data: { refused: refusal.code }, text: formatRefusal(refusal) };
     return;
   }
+
   const members = entries.map(({ application, wave }) => ({
     application,
     wave,

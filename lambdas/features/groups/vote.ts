@@ -58,6 +58,7 @@ export const loadGroupVoteModal: LoadConfirmation = async (context, press, forma
   const groupNameOrId = press.ids?.operation ?? '';
   const view = await loadGroupView(context, groupNameOrId);
   if (view === undefined) return renderRefusalModal(refuse('nothing-running', { application: groupNameOrId }));
+
   const { members, config, now } = view;
   const waitingMembers = isStepChoice(choice)
     ? listMembersPausedForWave(members, config)
@@ -69,6 +70,7 @@ export const loadGroupVoteModal: LoadConfirmation = async (context, press, forma
     const vote = { ...question, slackUser: press.user, choice, step: getVotedStep(choice), reason: undefined };
     return { member: question.member, ...evaluateVote(createVotingContext(config, question.member), vote, now) };
   });
+
   const acceptedVerdicts = verdicts.filter(({ member, accepted }) => accepted && waitingMembers.includes(member));
   if (acceptedVerdicts.length === 0) {
     const waitingVerdicts = verdicts.filter(({ member }) => waitingMembers.includes(member));
@@ -76,9 +78,11 @@ export const loadGroupVoteModal: LoadConfirmation = async (context, press, forma
     const verdict = waitingVerdicts.find((one) => !isOfOtherTeam(one)) ?? waitingVerdicts[0] ?? verdicts[0];
     return renderRefusalModal(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
   }
+
   const voterRefusal =
     (await checkAccountWithSlack(context, press.user)) ?? (await checkApproverGroup(context, press.user));
   if (voterRefusal !== undefined) return renderRefusalModal(voterRefusal);
+
   // The vote covers exactly the members that the dialog shows.
   const shownMembers = acceptedVerdicts.map(({ member }) => member);
   const roundNumbers = listRoundNumbers(shownMembers);
@@ -139,6 +143,7 @@ export async function recordGroupVote(
   const selection = await selectQuestions(context, incomingVote, groupName);
   if (!selection.ok) return selection;
   const { questions, closedQuestions = [], groupHash, members } = selection.value;
+
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
   const recordedResults = await runAllToEnd(questions, async ({ member, round, nonce }) => {
@@ -149,6 +154,7 @@ export async function recordGroupVote(
     ...recordedResults,
     ...closedQuestions.map((question) => evaluateClosedQuestion(context, incomingVote, question)),
   ];
+
   const listNamesWithCode = (code: string | undefined): readonly string[] =>
     results.filter(({ refusal }) => refusal?.code === code).map(({ application }) => application);
   const [countedNames, pastNoReturnNames] = [listNamesWithCode(undefined), listNamesWithCode('past-no-return')];
@@ -158,6 +164,7 @@ export async function recordGroupVote(
       refusals[0] ?? refuse('group-past-no-return', { group: groupName, applications: pastNoReturnNames.join(', ') }),
     );
   }
+
   if (choice === 'decline') {
     const continuingMembers = members.filter(
       ({ application, request, ended }) => request.requestedAt && !ended && !countedNames.includes(application),
@@ -169,12 +176,14 @@ export async function recordGroupVote(
       isPartial: names.length > 0,
     });
   }
+
   if (choice !== 'abort') {
     const refusalLines = formatRefusalLines(VOTE_LABELS[choice], results);
     if (refusalLines.length === 0) return ok({ receipt: formatVoteReceipt(incomingVote), isPartial: false });
     const closingText = `It counts for ${formatList(countedNames, 30)}. \`/dr watch ${groupNameOrId}\` shows what follows.`;
     return ok({ receipt: [...refusalLines, closingText].join('\n'), isPartial: true });
   }
+
   const pendingNames = members.flatMap(({ application, noReturn }) =>
     noReturn && countedNames.includes(application) ? [application] : [],
   );
@@ -210,6 +219,7 @@ async function selectQuestions(
       : (await loadGroupView(context, groupNameOrId))?.members;
   if (!members?.some(({ request }) => request.requestedAt))
     return err(refuse('nothing-running', { application: groupName }));
+
   if (!needsConfirmationModal(choice)) {
     const runningMembers = members.filter(
       ({ request, ended }) => request.requestedAt !== undefined && ended === undefined,
@@ -220,18 +230,22 @@ async function selectQuestions(
       ? err(refuseNoQuestion(groupName))
       : ok({ members, questions: askingMembers.map(toQuestion) });
   }
+
   const { shownQuestions, hash, nonce } = computeVoteBinding(members, rounds, choice);
   if (shownQuestions.length === 0 || nonce !== vote.nonce) return err(refuse('request-outdated'));
   if (isStepChoice(choice)) return ok({ members, questions: shownQuestions, groupHash: hash });
+
   const groupQuestions = shownQuestions.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
   const openQuestions = groupQuestions.filter(
     ({ member, round }) => getCurrentRound(member)?.round === round && needsGroupApproval(member),
   );
+
   // Validate the typed inputs against all plans first. Otherwise a mistyped region would still approve the plans that
   // require no region.
   const plans = openQuestions.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
   const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, vote)).find(Boolean);
   if (inputRefusal !== undefined) return err(inputRefusal);
+
   if (groupQuestions.length === 0) return err(refuseNoQuestion(groupName));
   // If all questions are closed, vote on the first one anyway, so that its refusal tells the voter why.
   const questions = openQuestions.length > 0 ? openQuestions : groupQuestions.slice(0, 1);

@@ -45,17 +45,20 @@ export async function loadRehearsalHistory(
     servesBoth(app) ? readCurrentPlacement(ledger, application) : undefined,
   ]);
   const events = toEvents(records);
+
   const chosenRegion = app && (await readRegionChosenByHand(ledger, application, app));
   const lastMoveIssue =
     app === undefined || chosenRegion === app.home
       ? undefined
       : findLastMoveIssue(application, app, moveHistory.operations, timeZone, today);
+
   const isBusy = operations[0] !== undefined && operations[0].ended === undefined;
   const outIssue =
     findTakeOutIssue(moveHistory.operations, timeZone) ??
     (app !== undefined && watched?.placement.isStandbyOut && !isBusy && !areUsersPromoted(moveHistory.operations)
       ? toPinIssue(application, app.standby)
       : undefined);
+
   return {
     application,
     lastPassedDrill: findLastPassedDrill(operations, config),

@@ -44,11 +44,13 @@ async function loadProgress(
 ): Promise<{ readonly data: WatchCommandData; readonly text: string } | undefined> {
   const loaded = await loadOperationWithHistory(ledger, id);
   if (loaded?.operation.request.requestedAt === undefined) return undefined;
+
   const { operation, history } = loaded;
   const now = new Date().toISOString();
   const update = buildThreadUpdate(operation, history, cursor, config);
   const phase = getPhase(operation, config, now);
   const summary = formatPlainSummary(operation, config, now);
+
   const { opSeq, voteSeq } = update.cursor;
   const data = {
     operation: {

@@ -115,6 +115,7 @@ async function sendBatch(
   // If the other applications cannot be read, go on without them. A duplicate alert is better than none.
   const others = await loadNeighbours(deps, home, batch).catch(() => []);
   const applications = [...others, ...batch];
+
   const chooseAlert = (news: AlertUpdate): AlertRef | undefined => {
     const lastAlert = findLastAlert(news.history);
     if (!isForChannel(news) || (isRecovery(news.event) && listMembers(applications, lastAlert).length > 1))
@@ -127,6 +128,7 @@ async function sendBatch(
     );
   };
   const routes = batch.map((news) => ({ news, alert: chooseAlert(news) }));
+
   const accepted: AlertUpdate[] = [];
   for (const sameRoutes of groupBy(routes, ({ news, alert }) => alert?.ts ?? getSharingKey(news)).values()) {
     const [alert, part] = [sameRoutes[0]?.alert, sameRoutes.map(({ news }) => news)];
@@ -138,6 +140,7 @@ async function sendBatch(
       logError('Slack did not take the watch’s message', { application: part[0]?.name, failure: result.failure });
       continue;
     }
+
     await Promise.all(
       part.filter(({ toldSeq }) => toldSeq === undefined).map((news) => recordPost(deps, news, result.value)),
     );

@@ -43,6 +43,7 @@ interface BestLoss {
 async function readBestLosses(context: CheckContext): Promise<readonly BestLoss[]> {
   const { app, read } = context;
   const key = app.data === undefined ? 'drill' : 'data';
+
   const ofDatabase = readDatabase(context, 'standby').then((database) =>
     database === undefined
       ? []
@@ -53,6 +54,7 @@ async function readBestLosses(context: CheckContext): Promise<readonly BestLoss[
           fix: `keep a small instance in ${database.id}, which publishes the lag`,
         },
   );
+
   const ofTables = listStoresOfKind(app, 'dynamodb-table').map(async ({ name }) => {
     const isStronglyConsistent = (await readTable(read, app.standby, name))?.Table.MultiRegionConsistency === 'STRONG';
     const description = known({
@@ -66,6 +68,7 @@ async function readBestLosses(context: CheckContext): Promise<readonly BestLoss[
     );
     return { name: `table ${name}`, loss_s: rpo_s, key, fix: 'use a table with multi-Region strong consistency' };
   });
+
   const ofBuckets = listStoresOfKind(app, 's3-bucket').map(async ({ home, standby, prefix }) => {
     const outcomes = await checkReplication({ source: home, destination: standby, prefix }, app.home, read, fail);
     const loss_s = outcomes.every(({ verdict }) => verdict === 'pass') ? BEST_LOSS_BOUND_S : null;
@@ -76,6 +79,7 @@ async function readBestLosses(context: CheckContext): Promise<readonly BestLoss[
       fix: 'let its rules copy all objects and delete markers, with metrics',
     };
   });
+
   return (await Promise.all([ofDatabase, ...ofTables, ...ofBuckets])).flat();
 }
 

@@ -83,6 +83,7 @@ export function buildReleasedReport(
     })),
     ledger: { events: history.events.length, votes: history.votes.length, head: history.headMac },
   };
+
   return { ...content, contentHash: computeDigest(toCanonicalJson(content)) };
 }
 
@@ -121,6 +122,7 @@ function buildTimeline(operation: Operation): readonly TimelineSpan[] {
     outcome: 'instant',
     detail,
   });
+
   const approvalSpans = rounds.map(
     ({ round, askedAt, decision, why }): TimelineSpan => ({
       at: askedAt,
@@ -131,6 +133,7 @@ function buildTimeline(operation: Operation): readonly TimelineSpan[] {
       detail: why ?? '',
     }),
   );
+
   const stepSpans = [...steps.values()]
     .filter(({ step }) => step !== 'report' && step !== 'request-approval' && step !== 'read-approval')
     .map(
@@ -143,6 +146,7 @@ function buildTimeline(operation: Operation): readonly TimelineSpan[] {
         detail,
       }),
     );
+
   return [
     toInstantSpan(draftedAt, 'Planned'),
     ...approvalSpans,
