@@ -64,6 +64,7 @@ async function dispatch(
   const viewId = inbound.kind === 'submission' ? undefined : inbound.viewId;
   const sendRefusal = (refusal: Refusal): Promise<SubmissionResponse> =>
     respondWithRefusal(context, payload, refusal, viewId);
+
   // Check the identity first. Requests from people who are not listed then cost no Slack call and no event.
   if (selfTest === undefined && findIdentity(context.config, payload.user) === undefined) {
     return sendRefusal(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
@@ -71,27 +72,32 @@ async function dispatch(
   // Skip this check for a submission. It must finish within Slack's 3 s, and the check ran when its dialog opened.
   const readerRefusal = payload.kind === 'submission' ? undefined : await checkListedReader(context, payload.user);
   if (readerRefusal !== undefined) return sendRefusal(readerRefusal);
+
   const overlongField = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
   if (overlongField !== undefined) return toFieldError(overlongField.blockId, overlongField.refusal);
   const parsed = payload.kind === 'command' ? await parseVoteCommand(context, payload) : ok(payload);
   if (!parsed.ok) return sendRefusal(parsed.failure);
   const request = parsed.value;
+
   if ('actionId' in request && needsConfirmationModal(request.actionId)) {
     const isGroup = findGroupName(config, request.ids?.operation) !== undefined;
     await showConfirmation(context, request, viewId, isGroup ? loadGroupVoteModal : undefined);
     return null;
   }
+
   const vote = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
   if (vote !== undefined && selfTest === undefined && findGroupName(config, vote.operation) !== undefined) {
     const result = await recordGroupVote(context, vote, verifyAccount);
     return result.ok ? sendGroupVoteReceipt(context, payload, result.value) : sendRefusal(result.failure);
   }
+
   const refusal = vote === undefined ? refuse('button-unknown') : await castVote(context, vote, selfTest);
   if (refusal === undefined && vote !== undefined) {
     // Send a receipt only for a typed command. After a click, the closing dialog and updated message confirm the vote.
     if (payload.kind === 'command' || context.terminal !== undefined) await sendVoteReceipt(context, payload, vote);
     return null;
   }
+
   if (selfTest === undefined) return refusal === undefined ? null : sendRefusal(refusal);
   logError(`the self-test's vote was refused: ${refusal?.sentence}`);
   return null;

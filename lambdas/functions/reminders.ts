@@ -19,6 +19,7 @@ export async function handler(): Promise<void> {
   const now_ms = Date.now();
   const { day: today, time } = toLocalTime(now_ms, config.drills.timeZone);
   if (isInQuietHours(config.drills.quietHours, time)) return;
+
   const env = readEnvironment();
   const ledger = createLedger(env);
   const names = Object.keys(config.applications);
@@ -28,6 +29,7 @@ export async function handler(): Promise<void> {
   const dueReminders = histories
     .flatMap((history) => findDueReminder(config, history, today) ?? [])
     .filter((reminder) => mayRemindOn(reminder, today));
+
   if (dueReminders.length > 0) {
     const slack = await connectSlack(env, config, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
@@ -38,6 +40,7 @@ export async function handler(): Promise<void> {
       histories,
       now,
     );
+
     const reservations = await settleAll(
       assignments.flatMap((assignment) => {
         const history = histories.find(({ application }) => application === assignment.application);
@@ -45,11 +48,13 @@ export async function handler(): Promise<void> {
       }),
     );
     const reminders = reservations.values.filter((reminder) => reminder !== undefined);
+
     const sendResults = await settleAll(
       reminders.length === 0 ? [] : [sendReminders(deps, reminders, dueReminders.length - assignments.length)],
     );
     failures.push(...reservations.failures, ...sendResults.failures);
   }
+
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 

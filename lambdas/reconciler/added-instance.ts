@@ -38,6 +38,7 @@ export async function addInstanceAfterMove(
   const planned = operation && findPlannedInstance(operation.plan, 'after-move');
   const verifiedAt = operation?.steps.get('verify')?.endedAt;
   if (operation === undefined || planned === undefined || verifiedAt === undefined) return;
+
   const hasNote = (kind: Note['kind']): boolean => operation.notes.some(({ note }) => note.kind === kind);
   if (
     hasNote('instance-ready') ||
@@ -45,12 +46,15 @@ export async function addInstanceAfterMove(
     !isAdjustmentDue(Date.parse(verifiedAt), undefined, now_ms)
   )
     return;
+
   const client = getInstanceClient(getApprovedAppOr(history.app, operation));
   const clusterResult = client && (await tryCall(client.observeCluster()));
   if (client === null || clusterResult?.ok !== true) return;
+
   const { id } = planned;
   const region = operation.plan.to;
   const recordNote = (note: Note): Promise<void> => recordNoteOnce(ledger, operation.id, 'promote-database', note);
+
   const instance = findInstance(clusterResult.value, id);
   if (instance !== undefined && isInstanceServing(instance)) {
     const commands = instance.isWriter === true ? [] : [formatClusterFailoverCommand(region, planned)];
@@ -61,10 +65,12 @@ export async function addInstanceAfterMove(
     const isLost = !isInstanceStarting(instance.status) && hasNote('instance-requested');
     return isLost ? recordNote({ kind: 'instance-lost', instance: id, status: instance.status }) : undefined;
   }
+
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
   await recordNote({ kind: 'instance-requested', instance: id, class: planned.class });
   const createResult = await tryCall(client.tryCreate(planned, clusterResult.value, operation.id));
   if (createResult.ok && createResult.value) return;
+
   const isPermanentRefusal =
     !createResult.ok && createResult.failure.kind === 'refused' && !isRetryableRefusal(createResult.failure);
   const isOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_AFTER_S;

@@ -35,6 +35,7 @@ export async function retryScalingBounds(
 ): Promise<void> {
   const operation = findIntentHolder(history.operations);
   if (operation?.ended === undefined || !lacksScalingBounds(operation)) return;
+
   const { plan } = operation;
   const approvedApp = getApprovedAppOr(history.app, operation);
   const app = applyPlanToApp(plan, approvedApp);
@@ -45,6 +46,7 @@ export async function retryScalingBounds(
   const observations = await Promise.all(
     services.map(async (service) => ({ service, result: await tryCall(client.observe(service)) })),
   );
+
   const capacityRaises = observations.flatMap(({ service, result }) => {
     // Use the configured minimum. The plan's higher one is temporary, and the time to lower it may have passed.
     const { min } = (approvedApp.services.find(({ name }) => name === service.name) ?? service).active;
@@ -57,11 +59,13 @@ export async function retryScalingBounds(
       await recordNoteOnce(deps.ledger, operation.id, 'scale-out', BOUNDS_SET_NOTE);
     return;
   }
+
   for (const { service, capacity } of capacityRaises) {
     const change = isWorkerService(service)
       ? ({ kind: 'start-worker', section: 'services', name: service.name } as const)
       : ({ kind: 'keep-capacity' } as const);
     if ((await guard.check({ ...change, region: plan.to })) !== undefined) continue;
+
     const result = await tryCall(client.set(service, capacity));
     if (!result.ok && result.failure.kind === 'refused' && !isRetryableRefusal(result.failure))
       await recordNoteOnce(deps.ledger, operation.id, 'scale-out', {

@@ -41,6 +41,7 @@ export async function reconcileIntent(
 ): Promise<void> {
   const { app, name, operations } = history;
   const { ledger } = deps;
+
   const intentHolder = findIntentHolder(operations);
   const otherRunningOperation = operations.find(({ ended }) => ended === undefined);
   // The operation in whose Slack thread the findings appear.
@@ -49,19 +50,23 @@ export async function reconcileIntent(
       ? otherRunningOperation
       : (intentHolder ?? operations.find(({ plan }) => isMove(plan)));
   if (operationToNotify === undefined) return;
+
   const lastPlacement = await (guard.peekPlacement() ??
     readCurrentPlacement(ledger, name).then((recorded) => recorded?.placement));
   if (lastPlacement === undefined) return;
+
   const recordEvent = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
     if (event !== undefined) await ledger.append(ledger.op(id), () => event);
   };
   const toGuardFacts = (placement: Placement): GuardFacts => ({ app, placement, intentHolder, otherRunningOperation });
+
   if (
     findWorkersToStop(toGuardFacts(lastPlacement)) !== undefined ||
     findIntentEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
   ) {
     const facts = toGuardFacts(await guard.waitAndObserve());
     if (await isWriterDisputedWithUsersHome(app, facts.placement)) return;
+
     const stopOutcome = await stopMisplacedWorkers(facts, operationToNotify, history, deps, guard);
     if (
       stopOutcome !== 'stopping' &&
@@ -75,7 +80,9 @@ export async function reconcileIntent(
       );
     }
   }
+
   await recordDisabledWorkers(operationToNotify, (await guard.peekPlacement()) ?? lastPlacement, deps);
+
   // Report a refusal of `Guard.check` only if this run retried the change, which a fresh observation shows. Otherwise
   // the refusal may be outdated.
   const findGuardRefusal = (candidate: Operation) =>
@@ -165,6 +172,7 @@ async function stopMisplacedWorkers(
   const workersToStop = findWorkersToStop(facts);
   if (workersToStop === undefined) return undefined;
   const { region, ...workers } = workersToStop;
+
   const fenceHolder = findFenceHolder(history.operations);
   // If the region is fenced, `enforceFence` stops these workers.
   if (
@@ -172,6 +180,7 @@ async function stopMisplacedWorkers(
     checkGuardedChange({ kind: 'fence', region, intentHolder: fenceHolder }, facts) === undefined
   )
     return undefined;
+
   const plan = { ...operation.plan, from: region };
   const scope: FenceScope = { plan, app: { ...history.app, ...workers }, parts: ['services', 'workers'] };
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);
@@ -183,8 +192,10 @@ async function stopMisplacedWorkers(
     () => guard.check({ kind: 'stop-worker', region }),
     deps,
   );
+
   const undoneText = describeUndoneFence(changes, operation, history, deps.now_ms);
   if (refusal === undefined && undoneText !== undefined) await reportUndoneFence(operation, undoneText, deps);
+
   const stillRunning = findWorkersToStop({ ...facts, placement: await guard.observePlacement() });
   if (stillRunning === undefined) return workersToStop;
   // Lambda takes a few seconds to disable an event source mapping.

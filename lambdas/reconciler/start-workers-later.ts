@@ -33,6 +33,7 @@ export async function retryWorkerStart(
   const { app, operations } = history;
   const operation = findIntentHolder(operations);
   if (operation === undefined || !isLateWorkerStartDue(operation, deps.now_ms)) return;
+
   const { workers: region, writer } = getIntent(operation);
   const isRunning = operation.ended === undefined;
   // Starting these workers belongs to the running move, so the guard ignores that move's lock.
@@ -40,6 +41,7 @@ export async function retryWorkerStart(
   const placement = await guard.observePlacement();
   // Check here whether people have moved the writer back. The guard detects that only after a successful move.
   if (isRunning && writer !== null && getWriterRegion(placement) !== writer) return;
+
   const regionPlacement = getRegionPlacement(placement, region);
   const clientArgs = [region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS)] as const;
   const pending = listPendingWorkers(operation, app);
@@ -54,6 +56,7 @@ export async function retryWorkerStart(
   if (unstartedWorkers.length + unstartedServices.length === 0) {
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
+
   const startedWorkerNames = pending.workers
     .filter((worker) => !unstartedWorkers.includes(worker))
     .map(({ name }) => name);
@@ -66,12 +69,14 @@ export async function retryWorkerStart(
       workers: startedWorkerNames,
       services: startedServiceNames,
     });
+
   const canStartWorker = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
     (await guard.check({ kind: 'start-worker', region, section, name })) === undefined;
   for (const worker of unstartedWorkers) {
     if (await canStartWorker('workers', worker.name))
       await tryCall(createWorkerClient(...clientArgs).setEnabled(worker, true, deps.now_ms));
   }
+
   for (const service of unstartedServices) {
     const countResult = await tryCall(createCapacityClient(...clientArgs).observeCount(service));
     const capacity = countResult.ok

@@ -30,6 +30,7 @@ export function describeUndoneFence(
 ): string | undefined {
   const { home, request, steps } = operation;
   const verdict = getLatestFenceVerdict(operation);
+
   // Do not blame another tool if a later failback started home's tasks, and its rollback may still be under way.
   const mayMusterHaveStarted = operations.some(
     (later) =>
@@ -39,12 +40,14 @@ export function describeUndoneFence(
       (later.ended === undefined || now_ms - Date.parse(later.ended.at) < ROLLBACK_WINDOW_MS),
   );
   if (mayMusterHaveStarted) return undefined;
+
   const wasConfirmed = verdict !== undefined && isFenceConfirmed(verdict.fence) && home.states.at(-1)?.state !== 'open';
   const earlierActs = [...(steps.get('fence')?.acts ?? []), ...home.fenceActs];
   // A confirmed fence proves that the task counts were 0, but not that a listener was blocked.
   const wasSeenStopped = (act: Act): boolean =>
     wasConfirmed && act.kind === 'set-capacity' && earlierActs.some((earlier) => isSameAct(earlier.act, act));
   const wasAccepted = (act: Act): boolean => mustShowChange(getScope(operation), act, now_ms);
+
   // An earlier stop without a minimum shows that Muster could not read the one that it finds now.
   const wasMinimumMissed = ({ act, change }: FenceChange): boolean =>
     (getPreviousCapacity(change).min ?? 0) > 0 &&
@@ -55,6 +58,7 @@ export function describeUndoneFence(
         earlier.service.name === change.resource.name &&
         earlier.capacity.min === undefined,
     );
+
   return changes
     .filter(({ act }) => wasSeenStopped(act) || wasAccepted(act))
     .map((change) => (wasMinimumMissed(change) ? { ...change, mayKeepMinimum: true } : change))

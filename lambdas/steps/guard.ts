@@ -32,6 +32,7 @@ export function createGuard(
 ): Guard {
   let latestPlacement: Promise<Placement> | undefined;
   let freshUntil_ms = 0;
+
   const observePlacement = (): Promise<Placement> => {
     if (latestPlacement !== undefined && observer.getNow_ms() < freshUntil_ms) return latestPlacement;
     freshUntil_ms = Number.POSITIVE_INFINITY;
@@ -43,24 +44,29 @@ export function createGuard(
       });
     return latestPlacement;
   };
+
   const waitAndObserve = async (): Promise<Placement> => {
     await observer.sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     freshUntil_ms = 0;
     return observePlacement();
   };
+
   const check: Guard['check'] = async (change) => {
     const placement = await observePlacement();
+
     // Reread the lock. A request takes it before it acts, so either this check sees the request, or the request sees
     // the change.
     const [newestOperation] = operations;
     const lockHolderId = await readNewestOperationId(ledger, name);
     if (lockHolderId !== undefined && lockHolderId !== newestOperation?.id)
       return { code: 'in-use', operation: lockHolderId };
+
     const isOtherOperationRunning =
       newestOperation !== undefined && newestOperation.ended === undefined && newestOperation.id !== ownOperationId;
     const reloadedOperation = isOtherOperationRunning ? await loadOperation(ledger, newestOperation.id) : undefined;
     // Expire the cached placement after a stop, because the next check may start the same worker in the other region.
     if (change.kind === 'stop-worker') freshUntil_ms = 0;
+
     const intentHolder = findIntentHolder(
       reloadedOperation === undefined ? operations : [reloadedOperation, ...operations.slice(1)],
     );
@@ -71,5 +77,6 @@ export function createGuard(
       otherRunningOperation: reloadedOperation?.ended === undefined ? reloadedOperation : undefined,
     });
   };
+
   return { observePlacement, waitAndObserve, peekPlacement: () => latestPlacement, check };
 }

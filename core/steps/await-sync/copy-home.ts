@@ -54,6 +54,7 @@ export function findCopyGap(
 ): CopyGap | undefined {
   const { source, destination, rules } = bucket;
   if (!rules.known) return { why: rules.why };
+
   const { from, to, accountId, operationId, earliestWriteAt } = context;
   const createJobCommand = formatBatchJobCommand(source, {
     region: from,
@@ -63,6 +64,7 @@ export function findCopyGap(
     includesCopied: copiesToThirdBucket(bucket),
   });
   const wait_minutes = copiesToThirdBucket(bucket) ? METRICS_WAIT_MINUTES : 5;
+
   const faults = listCopyFaults(bucket).filter((fault) => causesMissingObjects(fault) && fault.kind !== 'failed');
   if (faults.length > 0) {
     const restoreHint = faults.some(({ kind }) => kind === 'archive')
@@ -76,6 +78,7 @@ export function findCopyGap(
       ],
     };
   }
+
   if (evidence === undefined) return { why: `Muster does not know whether ${source} was copied before` };
   const { doRulesPredateMove, job } = evidence;
   const failedCopyCount = bucket.failedCopies.known ? bucket.failedCopies.value.count : 0;
@@ -90,6 +93,7 @@ export function findCopyGap(
       (failedCopyCount > 0 ? failedCopiesGap : undefined)
     );
   }
+
   if (!doRulesPredateMove.known) return { why: doRulesPredateMove.why };
   if (doRulesPredateMove.value && failedCopyCount === 0) return undefined;
   if (!job.known) return { why: `Muster does not know the jobs that copy ${source} (${job.why})` };

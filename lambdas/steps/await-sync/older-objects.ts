@@ -64,17 +64,20 @@ export function observeBackfillEvidence(
 ): Promise<readonly (BackfillEvidence | undefined)[]> {
   const clientOptions = getClientOptions(configuredApp, STANDARD_RETRY);
   const { to } = operation.plan;
+
   return Promise.all(
     stores.map(async (store): Promise<BackfillEvidence | undefined> => {
       if (!store.known || store.value.kind !== 's3-bucket' || !store.value.rules.known) return undefined;
       const bucket = store.value;
       const rules = listDecidingRules(store.value.rules.value, bucket);
       const ruleIds = rules.map(({ ID = '' }) => ID);
+
       const keyArnResult = await tryCall(
         readBucketKmsKeyArn(bucket.destination, to, getAccountId(configuredApp, environment), clientOptions),
       );
       const replicaKeyArn = keyArnResult.ok ? keyArnResult.value : undefined;
       const job = findJob(bucket.source, copiesToThirdBucket(bucket));
+
       // Ignore metrics and jobs from before the request if the rule has been widened to all objects since then.
       const hadGap = hadRuleGapAtRequest(operation, bucket.destination);
       const notBefore_ms = hadGap ? Date.parse(operation.request.draftedAt) : 0;
@@ -90,6 +93,7 @@ export function observeBackfillEvidence(
                 }),
               ),
             );
+
       const jobCreatedAt_ms = job.known ? job.value?.createdAt_ms : undefined;
       const isJobOutdated = jobCreatedAt_ms !== undefined && jobCreatedAt_ms < notBefore_ms;
       return {

@@ -118,6 +118,7 @@ export function decideSync(
   const { targetArn } = operation.plan.database;
   if (syncRules === null || targetArn === undefined || observation === undefined)
     throw new Error('there is no database to wait for');
+
   const writerKind = observation.known ? getWriterKind(observation.value, targetArn) : undefined;
   // An open question about a bucket or table offers Skip, which would also skip the database's problem.
   const replacement = operation.steps.get('await-sync')?.pause?.canSkip && { replacesPause: true as const };
@@ -130,6 +131,7 @@ export function decideSync(
       ? { do: 'pause', why: `${detail}, and follows nothing. Abort, and type /dr status ${operation.application}` }
       : { do: 'done', outcome: 'adopted', detail };
   }
+
   const syncProblem = findSyncProblem(observation, context);
   // Without an earlier note, the cluster came into sync just now. This poll's own note is not in `operation` yet.
   const inSyncSince_ms = syncProblem === undefined ? (getInSyncSince_ms(context) ?? now_ms) : undefined;
@@ -141,6 +143,7 @@ export function decideSync(
     const outcome = context.elapsed_s < syncRules.minInSync_minutes * 60 + BASE_POLL_INTERVAL_S ? 'adopted' : 'done';
     return { do: 'done', outcome, detail: syncText };
   }
+
   const every_s = getPollInterval_s(context.elapsed_s);
   return {
     do: 'wait',

@@ -27,8 +27,10 @@ export async function cleanUp(
   const drill = await requireOperation(deps, input.operation);
   // Do not roll back twice, which could undo people's later changes. The reconciler removes any leftovers.
   if (drill.ended !== undefined && drill.rollback !== undefined) return DONE_RESULT;
+
   // Stop accepting aborts. An abort that was accepted earlier becomes the drill's outcome.
   if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
+
   const app = getApprovedApp(drill);
   const newestOperationId = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
   const blockingOperationId = newestOperationId === drill.id ? undefined : newestOperationId;
@@ -38,6 +40,7 @@ export async function cleanUp(
     guard &&
     (findWithheldRollback(drill, deps.config, planRollback(drill, app)) ??
       (await rollBackDrill(drill, app, blockingOperationId, guard, deps.getNow_ms())));
+
   // Record the rollback only once. After a crash before the end is recorded, this step runs again.
   if (adjustments !== undefined) {
     await ledger.append(ledger.op(drill.id), (records) =>
@@ -46,6 +49,7 @@ export async function cleanUp(
         : { type: 'operation-undone', by: 'step:clean-up', data: adjustments },
     );
   }
+
   const reloadedDrill = await requireOperation(deps, drill.id);
   const { abort } = reloadedDrill;
   const speedHint = findEarlyTrafficHint(reloadedDrill);

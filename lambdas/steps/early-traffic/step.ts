@@ -117,6 +117,7 @@ export function decideEarlyTraffic(
   const { from, to } = operation.plan;
   const { awsServiceName: databaseService } = getMoveRules(operation.plan);
   const areUsersRouted = hasRoutedUsers(context);
+
   const promoteStep = operation.steps.get('promote-database');
   if (promoteStep?.status === 'done') {
     const detail = areUsersRouted
@@ -124,6 +125,7 @@ export function decideEarlyTraffic(
       : 'the writer was there first';
     return { do: 'done', outcome: areUsersRouted ? 'done' : 'not-needed', detail, data: { led: areUsersRouted } };
   }
+
   const stillWritingReason =
     observation.isHomeWriting === true ? `${from} has written since it fell silent: it may serve users` : undefined;
   const blocker = areUsersRouted
@@ -131,12 +133,14 @@ export function decideEarlyTraffic(
     : (stillWritingReason ??
       findEarlyTrafficBlocker(operation, getStepData(operation, preflight), observation.isMaintenancePageShown));
   if (blocker !== undefined) return { do: 'done', outcome: 'not-needed', detail: blocker, data: { led: false } };
+
   if (areUsersRouted && hasAwsCancelledMove(operation, observation.membership, now_ms)) {
     if (isForcedMovePending(operation))
       return { ...createWaitDecision('users stay there for the forced move'), waitsForStep: true };
     const detail = `${databaseService} gave the move up: ${from} is the writer, and users are sent to it again`;
     return { do: 'done', outcome: 'failed', detail, data: { led: false } };
   }
+
   // Users have been moved, and nothing is left to change. Keep waiting until Aurora has finished.
   if (areUsersRouted && observation.pendingChanges.length === 0) {
     // Once the writer stops moving, reload the ledger, where `promote-database` is about to record the result.
@@ -147,6 +151,7 @@ export function decideEarlyTraffic(
       ...(isWriterMoving ? {} : { waitsForStep: true }),
     };
   }
+
   if (observation.fault !== undefined) return createWaitDecision(observation.fault);
   const unmetCondition = findUnmetEarlyTrafficCondition(
     operation,
@@ -155,6 +160,7 @@ export function decideEarlyTraffic(
     observation.isMaintenancePageShown,
   );
   if (unmetCondition !== undefined) return { ...createWaitDecision(unmetCondition), waitsForStep: true };
+
   return observation.pendingChanges.length > 0
     ? { do: 'change', changes: observation.pendingChanges }
     : createWaitDecision('users are sent there already');

@@ -33,6 +33,7 @@ export async function observeLoadBalancers(
     checkCount: COUNTED_CHECKS,
     canReadServices: canReadTasks,
   });
+
   const observeRegion = async (side: Side): Promise<RegionPlacement> => {
     const client = createFleetClients().getCapacityClient(app[side], side, getBestEffortOptions(app, CALL_TIMEOUT_MS));
     const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from && !isListenerFinal;
@@ -54,6 +55,7 @@ export async function observeLoadBalancers(
       workers: {},
     };
   };
+
   const [home, standby] = await Promise.all([observeRegion('home'), observeRegion('standby')]);
   const hasDatabase = getDatabaseRules(app).parts.length > 0;
   return {

@@ -25,6 +25,7 @@ export function withGate<Observation, Action, Data>(
 ): Step<GatedObservation<Observation>, Action, Data> {
   const { id } = step.definition;
   const findClosedAt = ({ operation }: StepContext): string | undefined => findGateClosedAt(operation, id);
+
   const isDue = ({ configuredApp, now_ms, operation, state }: StepContext): boolean => {
     const move = toNoticedMove(operation);
     if (!isBeforeGate(move) || !listNoticedSteps(move.plan).includes(id) || state?.status === 'paused') return false;
@@ -35,18 +36,21 @@ export function withGate<Observation, Action, Data>(
       (at) => at === undefined || secondsSince(at, now_ms) > PREFLIGHT_VALID_S,
     );
   };
+
   // The replica's status is read even right after `preflight`: that costs one call, and a needless stop costs minutes.
   const stopsUsersForReplica = ({ operation, state }: StepContext): boolean =>
     id === 'fence' && needsWritesStopped(operation.plan) && state?.status !== 'paused';
+
   const isNoticed = (decision: Decision<Action, Data>, { operation, state }: StepContext): boolean => {
     // Check before a forced `fence` ends, even if it stopped nothing, because the standby's workers start next.
     if (decision.do === 'done') return id === 'fence' && operation.plan.forced && state?.waitEndedAt === undefined;
-    // Without services, `fence` asks people to stop the users.
+    // Without services, `fence` asks people to stop the application's writes, which users notice too.
     if (decision.do === 'pause') return id === 'fence' && decision.options?.isQuestion === true;
     if (decision.do !== 'change' || decision.closesRound !== undefined) return false;
     // In `promote-database`, check only before moving the writer. Users do not notice a new instance in the standby.
     return id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn);
   };
+
   const findBlocker = async (context: StepContext, wasClosed: boolean): Promise<MoveBlocker | undefined> =>
     mergeBlockers(
       await Promise.all([
@@ -54,7 +58,9 @@ export function withGate<Observation, Action, Data>(
         id === 'fence' || id === 'promote-database' ? observeDatabaseBlocker(context) : undefined,
       ]),
     );
+
   const toEvents = (note: Note) => [{ type: 'step-noted', by: `step:${id}`, data: { step: id, note } } as const];
+
   return {
     ...step,
     observe: async (context, previous) => {
@@ -62,6 +68,7 @@ export function withGate<Observation, Action, Data>(
         const objection = await findBlocker(context, true);
         return objection === undefined ? { gate: 'opening' } : { gate: 'closed', objection };
       }
+
       const observation = await step.observe(
         context,
         previous?.observation.gate === 'open'
@@ -70,20 +77,24 @@ export function withGate<Observation, Action, Data>(
       );
       if (!(isDue(context) || stopsUsersForReplica(context)) || !isNoticed(step.decide(observation, context), context))
         return { gate: 'open', observation };
+
       if (!isDue(context)) {
         const objection = await observeDatabaseBlocker(context);
         return objection === undefined ? { gate: 'open', observation } : { gate: 'closed', objection };
       }
+
       const stopwatch = startStopwatch();
       const objection = await findBlocker(context, false);
       if (objection !== undefined) return { gate: 'closed', objection };
       return stopwatch.getWaitTime_ms() > MAX_OBSERVATION_AGE_MS ? { gate: 'opening' } : { gate: 'open', observation };
     },
+
     listEventsToRecord: (gated, context) => {
       if (gated.gate === 'open') return step.listEventsToRecord?.(gated.observation, context) ?? [];
       if (gated.gate === 'opening') return toEvents({ kind: 'gate-opened' });
       return findClosedAt(context) === undefined ? toEvents({ kind: 'gate-closed', says: gated.objection.why }) : [];
     },
+
     decide: (gated, context) => {
       if (gated.gate === 'open') return step.decide(gated.observation, context);
       if (gated.gate === 'opening') return { do: 'wait', why: 'the move goes on', every_s: 1, ignoresTimeLimit: true };

@@ -50,6 +50,7 @@ export async function checkMeansInDrill({
       suggestPermissionFix: (action) => `allow ${action}`,
       suggestRetry: () => 'repeat the drill',
     }).read;
+
   const appName = operation.plan.application;
   const context = {
     appName,
@@ -61,6 +62,7 @@ export async function checkMeansInDrill({
     read: createReader(app),
     now: new Date(now_ms).toISOString(),
   };
+
   const { leaveOut = [] } = config.applications[appName]?.readiness ?? {};
   const checks = await Promise.all(
     Object.entries(CHECKS)

@@ -144,6 +144,7 @@ function decideExperiment(
   } = state ?? {};
   const summary = `the experiment ${experimentId} is ${status} (FIS: ${reason.replace(/\.$/, '') || 'no reason'})`;
   const failureText = findIsolationFailure(context.operation) ?? usersProblem;
+
   if (!['completed', 'stopped', 'failed', 'cancelled'].includes(status)) {
     if (failureText === undefined || status === 'stopping') return { do: 'wait', why: summary };
     return {
@@ -151,6 +152,7 @@ function decideExperiment(
       changes: [{ action: { experimentToStop: experimentId }, act: { kind: 'stop-experiment', id: experimentId } }],
     };
   }
+
   const isWithinGrace = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
   if (isWriterBackInOldRegion(context.operation))
     return { do: 'done', outcome: 'unconfirmed', detail: `the writer was moved back, and ${summary}` };
@@ -158,6 +160,7 @@ function decideExperiment(
     const why = `users still fail, although ${summary}: ${usersProblem}`;
     return isWithinGrace ? { do: 'wait', why } : { do: 'pause', why };
   }
+
   const finish = (result: IsolateData['result'], detail: string) =>
     ({ do: 'done', outcome: result === 'passed' ? 'done' : 'unconfirmed', detail, data: { result } }) as const;
   if (failureText !== undefined)

@@ -52,6 +52,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
     if (context.state !== undefined && context.state.acts.length > 0) {
       return { do: 'done', outcome: 'done', detail: 'the standby is scaling out to its active capacity' };
     }
+
     const changes = context.app.services.flatMap((service, index) => {
       const observation = services[index];
       // Leave workers out, because they must not run in both regions at once.
@@ -63,12 +64,14 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
         ? [createCapacityChange(service, observation.value, raisedCapacity)]
         : [];
     });
+
     const { plan } = context.operation;
     const instance = findPlannedInstance(plan, 'before-move');
     // Create the standby cluster's missing instance early. If it is still missing later, `promote-database` creates it.
     if (instance !== undefined && cluster?.known === true && cluster.value.instances.length === 0)
       return { do: 'change', changes: [...changes, createInstanceChange(instance, cluster.value, plan.to)] };
     if (changes.length > 0) return { do: 'change', changes };
+
     const unobservedNames = context.app.services.flatMap(({ name }, index) =>
       services[index]?.known === false ? [name] : [],
     );

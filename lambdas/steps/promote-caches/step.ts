@@ -55,6 +55,7 @@ export function decideCachePromotion(
   const pendingCaches = movableCaches.filter(
     ({ observed }) => !observed.known || observed.value.primaryRegion !== to || observed.value.status === 'modifying',
   );
+
   const changes = pendingCaches.flatMap(({ cache, observed }) =>
     observed.known && observed.value.status !== 'modifying' ? [createPromotionChange(cache, observed.value, to)] : [],
   );
@@ -63,10 +64,12 @@ export function decideCachePromotion(
   const closesAbort = getMoveRules(operation.plan).decidingStep === 'switch-traffic';
   if (changes.length > 0)
     return { do: 'change', changes: changes.map((change) => ({ ...change, ...(closesAbort && { closesAbort }) })) };
+
   const waitReasons = pendingCaches.map(
     ({ cache, observed }) => `${cache.globalDatastore}: ${observed.known ? observed.value.status : observed.why}`,
   );
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
+
   const names = movableCaches.map(({ cache }) => cache.globalDatastore).join(', ');
   const hasActed = (state?.acts.length ?? 0) > 0;
   const unmovedNotes = observations.flatMap(({ cache, otherWritingApp }) =>

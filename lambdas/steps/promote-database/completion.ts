@@ -80,6 +80,7 @@ function toCompletionDecision(
   const effectiveCall = findCallThatMovedWriter(writerKind, databasePlan, observation, context);
   const adoption = describeAdoption(observation, context);
   const method = getCallMethod(effectiveCall) ?? null;
+
   const { standbyCluster } = observation;
   const { endpoint, engine, backupRetention_days } = standbyCluster.known ? standbyCluster.value : {};
   const address = endpoint ?? 'the standby cluster’s own endpoint';
@@ -89,6 +90,7 @@ function toCompletionDecision(
     effectiveCall === undefined
       ? adoption.detail
       : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...databasePlan, method: method ?? databasePlan.method } }).methodNoun}`;
+
   const stateBeforeCall = effectiveCall?.change?.before as Partial<CopyProgress> | undefined;
   return {
     do: 'done',

@@ -72,12 +72,14 @@ export function decideIfCallObstructed(
     why: `Muster cannot see whether the ${formatCountNouns(context.app)} in ${formatStoppedRegions(context.app, plan)} are still stopped`,
     isPermanent: false,
   };
+
   const mayOthersWrite = areOtherClientsAccepted(context.operation);
   const clients =
     fencedAt === undefined || mayOthersWrite
       ? { lastWriteAt: fencedAt }
       : judgeOtherClients(observation, fencedAt, context);
   if ('do' in clients && clients.do === 'pause' && !isCallStalled(context, call)) return clients;
+
   const obstacle =
     ('do' in clients
       ? { why: clients.why, isPermanent: false }
@@ -85,6 +87,7 @@ export function decideIfCallObstructed(
     (oldRegionTasks === 'unseen' ? tasksObstacle : undefined);
   if (obstacle === undefined)
     return call?.refusedAt ? escalateIfOutageTooLong(context, 'AWS refuses the call') : undefined;
+
   const { why, isPermanent } = obstacle;
   if (!isPermanent) {
     const lacksRead = obstacle === tasksObstacle || [observation.lag, observation.oldWriterConnections].some(isDenied);
@@ -101,6 +104,7 @@ export function decideIfCallObstructed(
       }
     );
   }
+
   const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/reference/steps.md, section "promote-database"`;
   return (
     proposeFallback(context, why) ?? {

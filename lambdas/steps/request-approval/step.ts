@@ -19,10 +19,12 @@ import { pollVetoWindow } from './veto-window.ts';
 export async function requestApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
   const { config, environment, ledger } = deps;
   const startedAt_ms = deps.getNow_ms();
+
   await ledger.append(ledger.op(input.operation), (records) => {
     const wasApprovalAsked = records.some((record) => record.event.type === 'approval-asked');
     const draft = readDraft(toEvents(records));
     if (wasApprovalAsked || draft === undefined) return undefined;
+
     const requestEvent = records.find((record) => record.event.type === 'operation-requested')?.event;
     const choice = requestEvent?.type === 'operation-requested' ? requestEvent.data.choice : 'proposed';
     const planChoice = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
@@ -30,6 +32,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     // Add the veto window, so that people get the full approval time if Muster then withholds its automatic approval.
     const veto_s = requestEvent?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
     const deadline = new Date(deps.getNow_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
+
     return {
       type: 'approval-asked',
       by: 'step:request-approval',
@@ -44,17 +47,20 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
       },
     };
   });
+
   const { token } = input;
   if (token !== undefined) {
     await ledger.append(ledger.op(input.operation), (records) => {
       const roundNumber = records.filter((record) => record.event.type === 'approval-asked').length;
       return { type: 'approval-waiting', by: 'step:request-approval', data: { round: roundNumber, token } };
     });
+
     // A vote may have come before its token was in the ledger, so check once more.
     const operation = await loadOperation(ledger, input.operation);
     const round = operation === undefined ? undefined : getCurrentRound(operation);
     if (operation === undefined || round === undefined)
       throw new Error(`the ledger knows no operation ${input.operation}`);
+
     const now = new Date(deps.getNow_ms()).toISOString();
     const isDecided =
       round.decision !== undefined ||
@@ -65,5 +71,6 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
       if (operation.request.requester === MUSTER_IDENTITY) await pollVetoWindow(deps, operation.id, startedAt_ms);
     }
   }
+
   return { status: 'again', wait_s: 1 };
 }

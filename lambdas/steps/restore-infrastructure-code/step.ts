@@ -82,6 +82,7 @@ export function decideCodeRestore(
     variables.length === 0
       ? ''
       : ` Its variables must be: ${formatCodeVariables(variables)}. \`npx --no-install muster drift DIR\` prints the patch for a checkout.`;
+
   const isResumed = state?.resumedAt !== undefined;
   if (stacks.length === 0) {
     if (isResumed) {
@@ -97,12 +98,15 @@ export function decideCodeRestore(
       why: `Muster cannot see your infrastructure code.${variablesHint} Press Retry to confirm that it is applied`,
     };
   }
+
   const unobservedReasons = stacks.flatMap(({ builds, ...project }) =>
     builds.known ? [] : [`${formatProject(project)}: ${builds.why}`],
   );
   if (unobservedReasons.length > 0) return { do: 'wait', why: unobservedReasons.join('; '), every_s: POLL_INTERVAL_S };
+
   const buildStarts = stacks.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
   if (buildStarts.length > 0) return { do: 'change', changes: buildStarts };
+
   const plans = stacks.map((stack) => ({ projectText: formatProject(stack), ...evaluateNewestPlan(stack) }));
   const runningPlans = plans.filter(({ verdict }) => verdict === 'running');
   if (runningPlans.length > 0) {
@@ -112,6 +116,7 @@ export function decideCodeRestore(
       every_s: POLL_INTERVAL_S,
     };
   }
+
   const blockingPlans = plans.filter(({ verdict }) => verdict !== 'no-changes');
   if (blockingPlans.length === 0) {
     return {
@@ -120,6 +125,7 @@ export function decideCodeRestore(
       detail: `no changes: ${plans.map(({ projectText }) => projectText).join(', ')}`,
     };
   }
+
   const differences = blockingPlans.map(({ projectText, summary }) => `${projectText}: ${summary}`).join('; ');
   return {
     do: 'pause',

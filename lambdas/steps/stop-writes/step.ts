@@ -90,15 +90,18 @@ export function decideStopWrites(
     getWaitTime_s(context) > MAX_WAIT_S
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why, ...(isStalled && { isStalled }) };
+
   if (!isWriterMoveDone(operation)) {
     return { do: 'wait', why: 'the writer has not moved yet', waitsForStep: true };
   }
   const ownStepBlocker = findOwnCapacityBlocker(operation);
   if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, waitsForStep: true };
+
   const hasBegunStopping = (state?.acts.length ?? 0) > 0;
   const tableBlockers = listTableBlockers(tables, plan);
   if (!hasBegunStopping && tableBlockers.length > 0)
     return waitOrPause(`${plan.from} still serves users: ${tableBlockers.join('; ')}`, true);
+
   const { changes, fence, detail } = decideFence(oldRegionFence, getStopScope(context));
   if (changes.length > 0) return { do: 'change', changes, canStall: true };
   if (fence !== 'fenced') {
@@ -106,10 +109,12 @@ export function decideStopWrites(
     const apiFailure = findApiFailure(oldRegionFence);
     return apiFailure === undefined ? waitOrPause(detail) : waitOrPause(`${detail} (${apiFailure})`, true);
   }
+
   const copyTime_s = Math.max(...tables.map(getReplicationDrainTime_s));
   const stoppedFor_s = (now_ms - (getWritesStoppedAt_ms(context) ?? now_ms)) / 1000;
   if (stoppedFor_s < copyTime_s)
     return waitOrPause(`${detail}; its last writes are copied within ${formatDuration(copyTime_s)}`);
+
   return {
     do: 'done',
     outcome: hasBegunStopping ? 'done' : 'adopted',

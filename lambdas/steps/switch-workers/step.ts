@@ -216,10 +216,12 @@ function buildDoneDecision(
       ? [{ worker: worker.name, why: standby.value.blocker ?? standby.value.awsState }]
       : [],
   );
+
   const enabledWorkers = pairs.filter(({ worker }) => !unstartedWorkers.some((entry) => entry.worker === worker.name));
   const enabledText = `${enabledWorkers.map(({ worker }) => worker.name).join(', ') || 'none'} enabled in ${to}`;
   const formatWorkers = (workers: typeof unstartedWorkers): string =>
     workers.map(({ worker, why }) => `${worker} (${why})`).join(', ');
+
   if (unstoppedWorkers.length > 0 || unstartedWorkers.length > 0) {
     const unstartedText =
       unstartedWorkers.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(unstartedWorkers)}`;
@@ -234,6 +236,7 @@ function buildDoneDecision(
       data: { stranded: unstoppedWorkers, idle: unstartedWorkers },
     };
   }
+
   const hasActed = (context.state?.acts.length ?? 0) > 0;
   return {
     do: 'done',

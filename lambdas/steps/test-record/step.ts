@@ -77,6 +77,7 @@ export function decideTestRecord(
       createUnmeasuredCheck('test record', 'no name for it: write drill.record of the application into muster.yaml'),
     );
   }
+
   const checkName = `test record ${name}`;
   const foreignSet = sets.find((set) => !isTestRecord(set, app));
   if (foreignSet !== undefined) {
@@ -88,6 +89,7 @@ export function decideTestRecord(
     );
   }
   if (sets.length === 0) return { do: 'change', changes: [createRecordChange(name, app, operation.plan.to)] };
+
   const homeAnswer = answers.find(({ isPointingHome }) => isPointingHome);
   if (homeAnswer !== undefined) {
     return toDoneDecision(
@@ -97,11 +99,13 @@ export function decideTestRecord(
       ),
     );
   }
+
   const silentResolvers = answers.filter(({ addresses }) => addresses === undefined).map(({ resolver }) => resolver);
   const resolvedAnswers = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
   if (resolvedAnswers.length === 0 || resolvedAnswers.length + silentResolvers.length < answers.length) {
     return { do: 'wait', why: `resolvers do not answer ${name} yet` };
   }
+
   const recordCreatedAt = state?.acts.at(-1)?.at;
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
   const resultText = `${resolvedAnswers.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;

@@ -49,11 +49,12 @@ export interface VerifyObservation {
 
 /**
  * Checks the health endpoint, and if it passes, one test write, the alarms, the earlier steps and the further entrances.
- * A `brief` check sends no row of health checks, so it must never end the step.
+ * A `brief` check sends only one health check, so it must never end the step.
  */
 export async function observeApplication(context: StepContext, depth: CheckDepth): Promise<VerifyObservation> {
   const { app } = context;
   const { to } = context.operation.plan;
+
   let passedCheckCount = 0;
   let isClosed = false;
   const silentResolvers = new Set<string>();
@@ -76,11 +77,13 @@ export async function observeApplication(context: StepContext, depth: CheckDepth
         heldWorkers: await findHeldWorkers(goal, context),
       };
     }
+
     isClosed = health.isClosed === true;
     // If Muster is blocked, one check is enough. Target health already reflects consecutive checks, and each dropped
     // request costs a full timeout.
     passedCheckCount = isClosed || depth === 'brief' ? checksPerInvocation : passedCheckCount + 1;
   }
+
   if (isStreakSpreadOverInvocations(app)) passedCheckCount = countConsecutivePasses(context);
   if (passedCheckCount < app.verify.inARow) {
     return {
@@ -92,6 +95,7 @@ export async function observeApplication(context: StepContext, depth: CheckDepth
       goal: EMPTY_GOAL_OBSERVATION,
     };
   }
+
   // Checked last, so that alarms of the first minutes have time to clear, and a reverted step has time to show.
   const [regions, write, alarms, goal, entrances] = await Promise.all([
     checkBothRegions(context),
@@ -104,12 +108,14 @@ export async function observeApplication(context: StepContext, depth: CheckDepth
     observeGoal(context),
     checkEntrances(context, depth),
   ]);
+
   // A reverted step, such as a writer that has moved again, explains a failed write better than old connections do.
   const writeFault =
     write.serverFailure === undefined || goal.regressions.length > 0
       ? write.fault
       : `a test write gets ${write.serverFailure}: ${(await findPartnerAdvice(context)) ?? `if that lasts, ${formatWriteAdvice(context)}`}. ${write.fault}`;
   const usersFault = regions.fault ?? writeFault;
+
   return {
     fault: usersFault ?? (alarms.ok ? formatFiringAlarms(alarms.value) : undefined),
     passedCheckCount,
