@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { findApprovedRound } from '../../../core/engine/operation.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
-import { findExcessLossAtCall } from '../../../core/steps/promote-database/growing-loss.ts';
+import { findExcessLossAtCall } from '../../../core/steps/promote-database/loss-at-call.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
 import { getAge_s } from './stuck.ts';

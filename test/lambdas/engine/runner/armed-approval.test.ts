@@ -4,7 +4,7 @@ import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts';
 import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { findExcessLossAtCall } from '../../../../core/steps/promote-database/growing-loss.ts';
+import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { findArmedObjection } from '../../../../lambdas/engine/runner/armed-approval.ts';
 import { pageIfArmedPromoteWaits } from '../../../../lambdas/features/armed/page.ts';
 import { FAILOVER } from '../../../core/acts.ts';

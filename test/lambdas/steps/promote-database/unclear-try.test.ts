@@ -3,7 +3,7 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
 import { isHomeNeededToServe } from '../../../../core/engine/intent.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { findExcessLossAtCall } from '../../../../core/steps/promote-database/growing-loss.ts';
+import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
 import { canAbortHelp } from '../../../../lambdas/steps/promote-database/failing-call.ts';
 import { decideIfCallObstructed } from '../../../../lambdas/steps/promote-database/last-writes.ts';
