@@ -15,6 +15,7 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
     args.some((arg) => arg === `--${name}` || arg.startsWith(`--${name}=`)),
   );
   if (conflictingOption !== undefined) throw new UsageError(`--${conflictingOption} does not go with --browser`);
+
   const { values } = parseArgs({
     args: [...args],
     options: {
@@ -28,6 +29,7 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
   if (!/^\d+$/.test(values.port) || port > 65_535)
     throw new UsageError(`--port takes a port from 1 to 65535, or 0 for any that is free, not '${values.port}'`);
   const seed = parseSeed(values.seed);
+
   const config = await loadSimulatedConfig(values.config);
   printObeyedModes(config);
   const stage = new Stage({
@@ -38,6 +40,7 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
         : loadScenarioDeployment(config, scenario, 'direct'),
     onError: reportDefect,
   });
+
   const listeningPort = await serve(await loadPageFiles(config.slack.command), stage, port).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE' && error.code !== 'EACCES') throw error;
@@ -46,11 +49,13 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
     },
   );
   if (listeningPort === undefined) return 1;
+
   process.on('uncaughtException', reportDefect);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(0));
   console.log(
     `Muster in your browser: http://localhost:${listeningPort}\nEverything there is simulated. Ctrl-C ends it.`,
   );
+
   await stage.open({ scenario: undefined, seed }).catch((error: unknown) => {
     console.error(`muster sandbox: ${error instanceof Error ? error.message : String(error)}`);
     process.exit(1);

@@ -54,6 +54,7 @@ function extractConstraints(service: Service, model: Model): Structures {
   const { schemas, operations } = service;
   const sdkOperations = modelOf(service).operations;
   const structures: Record<string, Record<string, Rule>> = {};
+
   const collectRule = (name: string): Rule | undefined => {
     const shape = model.shapes[name];
     if (shape === undefined) throw new Error(`The model of ${model.metadata.serviceId} has no shape ${name}.`);
@@ -72,8 +73,10 @@ function extractConstraints(service: Service, model: Model): Structures {
     };
     return Object.keys(rule).length === 0 ? undefined : rule;
   };
+
   const collectMemberRule = (memberRef: { readonly shape: string } | undefined): Rule | undefined =>
     memberRef === undefined ? undefined : collectRule(memberRef.shape);
+
   const collectStructure = (name: string, { members = {} }: ModelShape): void => {
     if (name in structures) return;
     const rules: Record<string, Rule> = {};
@@ -83,6 +86,7 @@ function extractConstraints(service: Service, model: Model): Structures {
       if (rule !== undefined) rules[member] = rule;
     }
   };
+
   const inputShapeNames = Object.keys(operations).flatMap((name) => model.operations[name]?.input?.shape ?? []);
   for (const name of inputShapeNames.sort()) collectRule(name);
   // Add an empty entry for each operation that the SDK has, but botocore's models do not have yet.
@@ -90,6 +94,7 @@ function extractConstraints(service: Service, model: Model): Structures {
     const input = sdkOperations.get(name)?.input.getName();
     if (model.operations[name] === undefined && input !== undefined) structures[input] = {};
   }
+
   // Keep input structures even without constraints. A test uses them to check that each operation is covered.
   const shouldKeepStructure = ([name, rules]: [string, object]): boolean =>
     inputShapeNames.includes(name) || !(name in model.shapes) || Object.keys(rules).length > 0;

@@ -57,12 +57,14 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
       'Name it with --command /dr, or as slack.command in muster.yaml.',
     );
   }
+
   const botName = name.trim();
   if (botName === '') throw new UsageError("--name is empty: write the app's name");
   const description = 'Moves an application out of a lost AWS region, and back, when two people approve.';
   const usage_hint = 'help | status [app] | promote [app] [reason] | failback [app] [reason] | abort <operation>';
   const textsByPart = { name: botName, description, command, botName, usageHint: usage_hint };
   for (const [part, text] of Object.entries(textsByPart)) requireMaxLength(part as keyof typeof MAX_LENGTHS, text);
+
   return {
     display_information: { name: botName, description, background_color: '#1d2b3a' },
     features: {

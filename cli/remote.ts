@@ -37,12 +37,14 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
   const commandSyntax = spec?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
   const description = spec === undefined ? '' : `${wrapAndIndent(`${capitalize(spec.description)}.`)}\n\n`;
   const usage = `usage: ${commandSyntax} [options]\n\n${description}${getReportOptionsHelp(name)}${OPTIONS_HELP}`;
+
   return runWithUsageErrors(name, usage, async () => {
     if (args.some((arg) => /^--dry-?run\b/.test(arg)))
       throw new UsageError(
         'there is no --dry-run',
         "'npx --no-install muster plan' shows what a move would do, and starts nothing.",
       );
+
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
@@ -63,6 +65,7 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
       console.log(usage);
       return 0;
     }
+
     const document = await chooseReportDocument(name, values);
     const terminal = openTerminal(name);
     try {
@@ -191,6 +194,7 @@ export async function connectToMuster({
   const exampleText = regionExample === undefined ? '' : ` To name ${region}, write: ${regionExample}`;
   const regionHint =
     regionFlag === undefined ? undefined : `--region is where Muster runs: the standby region.${exampleText}`;
+
   let clockSkew_ms = 0;
   let hasAnswered = false;
   return {
@@ -219,6 +223,7 @@ export async function connectToMuster({
         },
       );
       hasAnswered = true;
+
       // Sign later requests with the server's time, as the AWS SDKs do. An accelerated sandbox's clock runs far ahead.
       const serverAhead_ms = Date.parse(answer.headers.get('date') ?? '') - Date.now();
       if (!Number.isNaN(serverAhead_ms))

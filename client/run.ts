@@ -71,6 +71,7 @@ async function submitModalAndFollow(
   let view = initialView;
   let validValues: ModalValues = {};
   terminal.show(formatModal(view, terminal.isColored));
+
   for (;;) {
     const values = await promptForModal(view, terminal, validValues);
     if (values === undefined) throw new RemoteCommandError(NOT_CONFIRMED_MESSAGE, 'refused');
@@ -79,6 +80,7 @@ async function submitModalAndFollow(
       connection,
       encodeSubmissionForm({ viewId: connection.createId(), callbackId, metadata, values }),
     );
+
     const { answer } = response;
     if (answer === null) {
       const { operation = '' } = JSON.parse(metadata) as { readonly operation?: string };
@@ -90,6 +92,7 @@ async function submitModalAndFollow(
         ? await runRemoteCommand(connection, terminal, { ...options, commandText: `watch ${operation}` })
         : 0;
     }
+
     if (answer.response_action === 'update') {
       view = answer.view;
       validValues = {};

@@ -39,16 +39,19 @@ export async function adoptRecord(
     return undefined;
   });
   const oldSets = readSets ?? [];
+
   const pairSets = buildFailoverPairSets(traffic, await readPrimaryCheckId(dependencies, traffic));
   const changes = diffRecordSets(oldSets, pairSets);
   if (changes.length === 0) {
     terminal.print(`The failover pair of ${names} is there already. Nothing was changed.`);
     return 0;
   }
+
   const blockers = listFailoverPairBlockers(oldSets, traffic);
   if (blockers.length > 0) throw new AdoptRecordError(blockers.join('.\n'));
   await requireHealthyFlagCheck(dependencies, traffic, { shouldWait: true });
   const unverifiedIds = await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
+
   terminal.print(`One change batch for the hosted zone ${traffic.hostedZoneId}:\n${formatChanges(changes)}`);
   for (const id of unverifiedIds)
     terminal.print(`Route 53's API does not show whether ${id} is healthy: check it in the console.`);
@@ -56,6 +59,7 @@ export async function adoptRecord(
     printForOwner(terminal, { hostedZoneId, zoneRole, oldSets: readSets, pairSets });
     return 1;
   }
+
   if (!isConfirmed) {
     const answer = await terminal.prompt('Send it? Type yes: ');
     if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptRecordError('you did not answer yes');
@@ -63,6 +67,7 @@ export async function adoptRecord(
     await requireHealthyFlagCheck(dependencies, traffic, { shouldWait: false });
     await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   }
+
   // Print the undo command before sending the change, because Route 53's response may be lost.
   terminal.print(
     `Keep this command. It undoes the change:\n${formatChangeCommand(hostedZoneId, diffRecordSets(pairSets, oldSets))}`,
@@ -125,6 +130,7 @@ async function sendChanges(
       return 1;
     }
   }
+
   const isInSync = sendResult.ok && (await waitForInSync(dependencies, sendResult.value.ChangeInfo?.Id));
   terminal.print(
     [

@@ -56,6 +56,7 @@ export async function requireHealthyFlagCheck(
     throw new AdoptRecordError(`the health check ${id} is not inverted. Correct traffic.healthCheckId, or the check`);
   }
   if (config.Disabled === true) throw new AdoptRecordError(`the health check ${id} is pinned. ${FAILBACK_FIRST_HINT}`);
+
   if (shouldWait) terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
   const reports = await (shouldWait
     ? waitForSettledHealthCheck(route53, id, config, timer)
@@ -65,6 +66,7 @@ export async function requireHealthyFlagCheck(
       `the checkers of ${id} gave no steady result within ${HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES} minutes. Read their reports in the Route 53 console`,
     );
   }
+
   if (isEndpointPassing(reports))
     throw new AdoptRecordError(`the flag s3://${flag.bucket}/${flag.key} exists. ${FAILBACK_FIRST_HINT}`);
   if (!is404ForMostCheckers(reports)) {
@@ -73,6 +75,7 @@ export async function requireHealthyFlagCheck(
       `the flag's endpoint does not answer 404, so a promote could not move users ("${status}"). Repair the endpoint`,
     );
   }
+
   const routeProblem = askFlag && (await findFlagRouteProblem(config, askFlag));
   if (routeProblem !== undefined) throw new AdoptRecordError(routeProblem);
 }

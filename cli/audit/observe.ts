@@ -39,6 +39,7 @@ export async function observeAsIfHomeWereLost(
 ): Promise<Topology> {
   const now_ms = Date.now();
   const at = new Date(now_ms).toISOString();
+
   const client = createCapacityClient(app.standby, 'standby', getClientOptions(app, RETRY));
   const storeLimits = { sourceTimeout_ms: LIMIT_MS, targetRetry: RETRY, deadline_ms: now_ms + LIMIT_MS };
   const [database, stores, standbyServices, recordSets] = await Promise.all([
@@ -53,6 +54,7 @@ export async function observeAsIfHomeWereLost(
     ),
     hasZone(app.traffic) && getTrafficRules(app.traffic).isRoutedHome !== null ? observeRecords(app, read) : undefined,
   ]);
+
   const probes = HOME_PARTS.map((part) => ({ part, what: part, result: 'silent', detail: 'taken as lost' }) as const);
   return {
     application,

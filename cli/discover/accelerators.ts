@@ -24,14 +24,17 @@ function createAcceleratorApp(
     return home.region === inventory.home.region && standby !== undefined ? [{ home, standby }] : [];
   });
   if (groups === undefined) return undefined;
+
   const findBalancer = (side: Side) =>
     inventory[side].loadBalancers.items.find(({ arn }) => groups[side].endpointIds.includes(arn));
   const findTarget = (side: Side) => {
     const balancer = findBalancer(side);
     return toDnsTargetResult(balancer === undefined ? suggestAllBalancers(inventory[side]) : toKnownResult(balancer));
   };
+
   const names = [...new Set([host, ...aliases].flatMap((name) => listNamesLeadingTo(inventory, name)))];
   const [record = host] = names.filter((name) => !isWildcardName(name)).toSorted((a, b) => a.length - b.length);
+
   const balancer = findBalancer('home');
   return {
     title:

@@ -137,7 +137,8 @@ export function listDistributionNeeds(
   const { home } = inventory;
   const balancer = findBalancerBehind(inventory, 'home', app.traffic.home);
   if (balancer === undefined) return [];
-  // On a shared load balancer, a listener rule for the distribution's name shows whose it is.
+
+  // On a shared load balancer, a listener rule for the distribution's name shows which application it serves.
   const belongsToOtherApp = ({ aliases }: EdgeService): boolean => {
     const arns = findTargetGroupsByArn(home.targetGroups.items, listTargetGroupArnsBehind(balancer.arn, home))
       .filter(({ hosts = [] }) => hosts.some((pattern) => aliases.some((alias) => matchesHostPattern(pattern, alias))))
@@ -145,6 +146,7 @@ export function listDistributionNeeds(
     const owners = apps.filter(({ targetGroupArns }) => targetGroupArns.some((arn) => arns.includes(arn)));
     return owners.length > 0 && !owners.includes(app);
   };
+
   return indexFixedDistributions(
     inventory,
     apps,

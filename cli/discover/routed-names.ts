@@ -56,6 +56,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
   const mainSet = homeSet ?? standbySet;
   if (mainSet === undefined || listRegionalNames(inventory).has(mainSet.name)) return undefined;
   if (standbySet === undefined && isUnlistedBalancer(inventory, mainSet.target)) return undefined;
+
   const home =
     homeSet === undefined
       ? findCounterpartTarget(mainSet, 'home', inventory)
@@ -66,14 +67,17 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     (homeSet === undefined && records.some((record) => record.setIdentifier !== undefined))
   )
     return undefined;
+
   const strategyDraft =
     homeSet === undefined
       ? ({ strategy: 'record' } as const)
       : detectTrafficStrategy(homeSet, standbySet, inventory.healthChecks);
   const { key, notes } = dispatchByKind(STRATEGY_DESCRIBERS, 'strategy', strategyDraft, mainSet, inventory);
+
   const isServedByStandby =
     homeSet === undefined ||
     (standbySet !== undefined && getRank(homeSet) <= 0 && getRank(standbySet) > getRank(homeSet));
+
   const routing = inferRoutingSetting(
     records.map((record) => ({
       routing: record.routingPolicy,
@@ -85,6 +89,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     set !== undefined &&
     (routing === 'latency' || routing === 'geolocation' || (routing === 'weighted' && (set.weight ?? 0) > 0));
   const servesBoth = strategyDraft.strategy === 'record' && hasUsers(homeSet) && hasUsers(standbySet);
+
   const unmovedHomeSets = otherHomeSets.filter(({ target }) => !isTargetInSourceRegion(target, { home: home.value }));
   return {
     record: mainSet.name,

@@ -35,6 +35,7 @@ export async function checkBreakGlass(
       ...(config === undefined ? [] : await checkSessionRoles(config, region)),
     ];
   };
+
   const findings = await readCallerIdentity(region).then(
     ({ arn }) => checkAll(checkIdentity(config, arn)),
     (error: unknown) => {
@@ -45,6 +46,7 @@ export async function checkBreakGlass(
         : [failure, ...checkSignInRegions(profiles, process.env, listHomeRegions(config, region))];
     },
   );
+
   return createDoctorReport(
     findings,
     `without Slack, type npx --no-install muster status --region ${region}; docs/on-call/no-slack.md, section "Slack is down", has the rest`,

@@ -34,11 +34,13 @@ async function checkReceiver(config: Config, { prefix, region }: DeploymentTarge
   } catch (error) {
     return [describeUnread('the deployed rolePath and entrance', 'lambda:ListFunctions', error)];
   }
+
   const receiver = findReceiver(functions, prefix);
   const variables = receiver?.Environment?.Variables;
   const replacement = findReplacement(config, region, variables ?? {});
   if (replacement !== undefined)
     return [warn(AREA, { what: replacement.what, means: 'the deployment would be refused', todo: replacement.todo })];
+
   const { rolePath = '/', entrance = 'function-url' } = config.deployment;
   const settings = [
     {

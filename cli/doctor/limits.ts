@@ -78,6 +78,7 @@ function checkConcurrency(
       const warmCount = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
       const requiredCount = deployment.reserveConcurrency ? newReservedCount : warmCount;
       const shortfall = requiredCount === 0 ? 0 : requiredCount + MIN_UNRESERVED_CONCURRENCY - unreservedCount;
+
       const limitText = `Lambda in ${region} may run ${limit} functions at once`;
       const quotaCommand = `aws service-quotas request-service-quota-increase --region ${region} --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1_000, limit + shortfall)}`;
       if (shortfall > 0) {
@@ -93,6 +94,7 @@ function checkConcurrency(
           }),
         ];
       }
+
       if (deployment.reserveConcurrency) return [ok(AREA, `${limitText}, which is enough`)];
       const enableHint = 'remove deployment.reserveConcurrency from muster.yaml, and deploy';
       return [

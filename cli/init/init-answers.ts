@@ -39,6 +39,7 @@ export async function promptForAnswers(
   if (values.email !== undefined) requireEmail(values.email);
   const requireRunbookUrl = createValidator('--runbook-url', DeploymentSchema.entries.runbookUrl.wrapped);
   if (values['runbook-url'] !== undefined) requireRunbookUrl(values['runbook-url']);
+
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
     requireKnownRegion('home', text, allowsAnyRegion),
   );
@@ -49,6 +50,7 @@ export async function promptForAnswers(
     (text) => requireRegionPair(home, text, allowsAnyRegion).standby,
   );
   const pair = requireRegionPair(home, standby, allowsAnyRegion);
+
   let pastedChannelId: string | undefined;
   const getAnswerUnlessAsking = (flagValue: string | undefined, shouldPrompt = true) =>
     flagValue ?? (terminal && shouldPrompt ? undefined : '');
@@ -82,6 +84,7 @@ export async function promptForAnswers(
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
+
   const people = await promptForApprovers(values.approver, slackTeamId, questions);
   const callerQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
   const callerPersonId = await prompt(
@@ -90,6 +93,7 @@ export async function promptForAnswers(
     callerQuestion,
     (text) => requireApproverId(text, people),
   );
+
   const email = await prompt(
     '--email',
     getAnswerUnlessAsking(values.email),
@@ -102,6 +106,7 @@ export async function promptForAnswers(
     "Web address of your copy of Muster's docs/operate.md, for links in alarms (empty: later)",
     (text) => text && requireRunbookUrl(text),
   );
+
   return {
     pair,
     answers: {
@@ -180,12 +185,15 @@ async function resolveApprover(
       }),
     );
   }
+
   const parsed = v.safeParse(PersonSchema, { name, slack: slackIds, approver: true });
   if (!parsed.success) throw new UsageError(`--approver '${text}': ${formatHint} (${parsed.issues[0].message})`);
+
   const allUserIds = [...others.flatMap((person) => person.slackUserIds), ...slackIds];
   const duplicateUserId = allUserIds.find((userId, index) => allUserIds.indexOf(userId) !== index);
   if (duplicateUserId !== undefined)
     throw new UsageError(`--approver: the account ${duplicateUserId} is named twice; it belongs to one person`);
+
   const id = claimUniqueName(
     toConfigKey((name.split(/\s+/)[0] ?? '').normalize('NFD').replaceAll(/\p{M}/gu, '')),
     takenIds,

@@ -110,8 +110,10 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
     console.log(USAGE);
     return 0;
   }
+
   if (values['writes-through'] !== undefined) requireWriteEndpoint(values['writes-through']);
   if (values.mode !== undefined) requireMode(values.mode);
+
   if (terminal !== undefined && values.offline !== true) {
     const standby = values.standby && requireKnownRegion('standby', values.standby, values['any-region']);
     const identity = await checkCredentials(
@@ -119,9 +121,11 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
     );
     if (typeof identity === 'number') return identity;
   }
+
   const outFile = values.out ?? 'muster.yaml';
   const canOverwrite = values.force === true || (await confirmOverwrite(outFile, terminal));
   await requireWritableOutput('--out', outFile, canOverwrite);
+
   const questions = new InitQuestions(terminal, args);
   const written = await draftAndWrite(values, questions, (text) =>
     writeDraftConfigFile(outFile, text, canOverwrite),
@@ -133,11 +137,13 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
     questions.printResumeCommand();
     return written;
   }
+
   const { answers, result } = written;
   console.log(formatDiscoverySummary(result, outFile, null));
   const cdkFileNote = await writeCdkFileIfMissing(outFile);
   if (cdkFileNote !== undefined) console.log(cdkFileNote);
   for (const note of listRemainingSetupNotes(answers, result)) console.log(note);
+
   const configFlag = outFile === 'muster.yaml' ? '' : ` --config ${shellQuote(outFile)}`;
   console.log(
     `Next:
@@ -158,17 +164,20 @@ async function draftAndWrite(
   const scope = { pair, stateFiles: values.tfstate, isOffline: values.offline === true, leftOut: values['leave-out'] };
   const discovery = await questions.runWithoutTerminal(() => readKeptDrafts(scope));
   if (typeof discovery === 'number') return discovery;
+
   const writesThrough = await promptForWriteEndpoints(discovery.drafts, values['writes-through'], questions.terminal);
   // `--writes-through` applies to all applications, so add it to the resume command only if all answers agree.
   const [endpoint = '', ...otherEndpoints] = new Set(writesThrough.values());
   if (values['writes-through'] === undefined && otherEndpoints.length === 0)
     questions.keepAnswer('--writes-through', endpoint);
+
   const replacedStandbys = await promptForReplacedStandbys(
     discovery.drafts,
     values['replace-standby'],
     questions.terminal,
   );
   const mode = await promptForMode(values.mode, questions);
+
   const result = renderDiscovery(discovery, { ...answers, writesThrough, replacedStandbys, mode });
   await write(result.text);
   return { answers, result };

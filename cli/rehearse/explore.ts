@@ -76,10 +76,12 @@ export const exploreCommand = (args: readonly string[]): Promise<number> =>
       console.log(USAGE);
       return 0;
     }
+
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     const target = await loadTarget(values.config, values.app);
     if (isForkedPlayer()) return playRunsForParent(target).then(() => 0);
     if (values.tell !== undefined) return playAndPrintRun(target, await resolveRunArgument(target, values.tell));
+
     const runCount = parseCount(
       values.runs === undefined ? '--explore' : '--runs',
       values.runs ?? values.explore ?? '1',
@@ -90,17 +92,20 @@ export const exploreCommand = (args: readonly string[]): Promise<number> =>
       values.shrink === undefined
         ? drawRunsWithFeatures(target, `${seed}`, runCount, values.with ?? [])
         : [await resolveRunArgument(target, values.shrink)];
+
     const jobCount = Math.min(runs.length, parseCount('--jobs', values.jobs ?? String(availableParallelism())));
     // Build the bundles before forking, so that the child processes do not all build them at once.
     await loadBundles('direct');
     // Explore in a child process even with `--jobs 1`, because V8's flags can only be set for a new process.
     const isInProcess = runs.length === 1 && values.shrink === undefined;
     const players = isInProcess ? [createInProcessPlayer(target)] : Array.from({ length: jobCount }, forkPlayer);
+
     // A run in this process cannot be stopped, so a signal must still end the process. The listeners stay until the exit,
     // because npm repeats the terminal's signal.
     const interruption = new Promise<NodeJS.Signals>((resolve) => {
       if (!isInProcess) for (const signal of STOP_SIGNALS) process.on(signal, resolve);
     });
+
     try {
       return await searchRuns(players, runs, {
         interruption,

@@ -55,6 +55,7 @@ export const rehearseDetectCommand = (args: readonly string[]): Promise<number> 
       console.log(USAGE);
       return 0;
     }
+
     const seeds = Array.from({ length: parseCount('seeds', values.seeds, MAX_SEEDS) }, (_, index) => String(index + 1));
     const dayCount = parseCount('days', values.days, MAX_DAYS);
     const written = await loadSimulatedConfig(values.config);
@@ -62,9 +63,11 @@ export const rehearseDetectCommand = (args: readonly string[]): Promise<number> 
     const application = chooseApplication(config, values.app);
     const changes = { closed: parseClosure(values.closed) };
     printIgnoredModes(written, [application], true);
+
     const options = { config, application, changes, artifacts: await loadArtifacts(config, 'direct') };
     const detections = await playLosses(options, seeds);
     const blips = await playBlips({ ...options, seed: '1' }, dayCount);
+
     const report = {
       application,
       losses: [...new Set(detections.map(({ loss }) => loss))].map((loss) => summarizeDetections(loss, detections)),

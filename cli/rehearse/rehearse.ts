@@ -95,12 +95,14 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
   if (args[0] === 'detect') return rehearseDetectCommand(args.slice(1));
   if (hasOutageFlag(args)) return rehearseOutageCommand(args);
   if (hasExploreFlag(args)) return exploreCommand(args);
+
   return runWithUsageErrors('rehearse', USAGE, async () => {
     const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
     if (values.help === true) {
       console.log(USAGE);
       return 0;
     }
+
     const written = await loadSimulatedConfig(values.config);
     const config = withoutModes(written);
     const isAll = values.all === true;
@@ -114,10 +116,12 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
       console.log(formatScenarioList(available));
       return 0;
     }
+
     const isJson = values.json === true;
     const wantsLiveView = args.length === 0 || values.pace === true;
     const isPaced = !isJson && values['no-pace'] !== true && process.stdout.isTTY === true && wantsLiveView;
     const transport = values.wire === true ? 'wire' : 'direct';
+
     const selectedScenarios = isAll
       ? listScenarioPerApplication(written, positionals, values.scenario)
       : [requireScenario(values.scenario, available, positionals[0])];
@@ -128,14 +132,17 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
       .map((scenario) =>
         withOwnStepAnswers(withClosedBalancers(withReplicaEngine(scenario, values.engine), closure), config, values),
       );
+
     const seed = parseSeed(values.seed);
     const html = await prepareHtmlOutput(values);
+
     const playedNames = scenarios.map(({ application }) => application);
     const keepsStrategies = scenarios.every(
       ({ kind = 'promote' }) => KIND_TRAITS[kind].changeOutcome === 'rolled-back',
     );
     const playedConfig = keepsStrategies ? withHighestModes(written) : config;
     printIgnoredModes(written, config.groups?.[group ?? '']?.flat() ?? playedNames, keepsStrategies);
+
     const failedNames: string[] = [];
     const exampleKind = findExampleKind((scenario) => selectedScenarios.includes(scenario));
     for (const scenario of scenarios) {
@@ -144,6 +151,7 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
       );
       if (status !== 0) failedNames.push(scenario.application);
     }
+
     // With the example configuration, `--scenario` also determines the application.
     const isApplicationChosen =
       (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
@@ -254,6 +262,7 @@ function listScenarios(
   if (kind !== undefined && !REHEARSED_KINDS.includes(kind)) {
     throw new UsageError(`'${kind}' cannot be rehearsed, only ${REHEARSED_KINDS.join(', ')}${suggestApp(kind)}`);
   }
+
   const config = withoutModes(written);
   const application = chooseApplication(config, app);
   const isByHand = listRoutedByHand(written).includes(application);
@@ -262,6 +271,7 @@ function listScenarios(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
   );
   if (kind !== undefined && !hasExampleScenarios(kind)) return byKind;
+
   const armedScenarios = isByHand ? [] : ownArmedScenarios(config, application);
   const appScenarios = [...ownScenarios(config, application), ...armedScenarios].filter(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
@@ -269,6 +279,7 @@ function listScenarios(
   const isolationScenarios =
     (kind ?? 'drill') === 'drill' && !isByHand ? listIsolationScenarios(application, config) : [];
   if (app !== undefined || isByHand || !isExample(config)) return [...appScenarios, ...isolationScenarios, ...byKind];
+
   const kinds = kind === undefined ? Object.values(SCENARIOS_BY_KIND) : [SCENARIOS_BY_KIND[kind]];
   const exampleScenarios = kinds.flatMap(({ scenarios }) => scenarios);
   // Prefer the generic scenarios if the file has `data`, which the example lacks, or with `--closed`. The example's

@@ -19,9 +19,11 @@ export async function ensureEksStacks(context: SetupContext): Promise<void> {
       );
       continue;
     }
+
     // Skip a region that cannot be read, so that its outage does not block setup. `muster doctor` reports it.
     const functions = await listDeployedFunctions(region, target.prefix).catch(() => undefined);
     if (functions === undefined) continue;
+
     const findVariables = (name: string) =>
       functions.find(({ FunctionName }) => FunctionName === name)?.Environment?.Variables;
     const isUpToDate = clusters.every((cluster) =>
@@ -31,6 +33,7 @@ export async function ensureEksStacks(context: SetupContext): Promise<void> {
       }),
     );
     if (isUpToDate) continue;
+
     const isMissing = !functions.some(({ FunctionName }) => FunctionName?.startsWith(getEksFunctions('').observe));
     const reason = isMissing
       ? `The services on EKS need the stack muster-eks in ${region}`

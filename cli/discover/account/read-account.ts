@@ -63,10 +63,11 @@ export async function readAccount(
     ]);
   const [homeWithRoles, standbyWithRoles] = await addPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
+
   const records: AliasOrCname[] = [];
   const testNamesByZoneId = new Map<string, Pick<Zone, 'testRecordNames'>>();
   let areRecordsComplete = zones.isComplete;
-  // One zone after the other: Route 53 takes ten requests a second from an account (Developer Guide, "Throttling").
+  // Read one zone at a time, because Route 53 allows an account ten requests a second (Developer Guide, "Throttling").
   for (const zone of zones.items) {
     const recordSets = await reader.list(
       'global',
@@ -81,12 +82,14 @@ export async function readAccount(
     if (recordSets.isComplete) testNamesByZoneId.set(zone.id, { testRecordNames });
     areRecordsComplete &&= recordSets.isComplete || zone.isPrivate;
   }
+
   const privateZoneIds = new Set(zones.items.filter(({ isPrivate }) => isPrivate).map(({ id }) => id));
   const publicRecords = records.filter(({ zoneId }) => !privateZoneIds.has(zoneId));
   const usersTargets = new Set([
     ...publicRecords.map(({ target }) => target),
     ...edges.flatMap(({ endpointGroups = [] }) => endpointGroups.flatMap(({ endpointIds }) => endpointIds)),
   ]);
+
   return {
     account,
     home: await addListenerHostsAndPorts(

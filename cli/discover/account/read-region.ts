@@ -53,6 +53,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   const config = createCliClientConfig(region);
   const readListing = <T>(action: string, readItems: () => Promise<readonly T[]>): Promise<Listing<T>> =>
     reader.list(region, action, readItems);
+
   const schedules = readListing('scheduler:ListSchedules', () => readSchedules(new SchedulerClient(config)));
   const triggers = readTriggers(region, reader);
   const gatewayDomains = readGatewayDomains(region, reader);
@@ -61,6 +62,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   );
   const pendingEksClusters = readEksClusters(region, reader);
   const scheduledActions = readScheduledScaling(region, reader);
+
   const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
     await Promise.all([
       readListing('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(config))),
@@ -79,6 +81,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
       readListing('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(config))),
     ]);
   const [instances, eksClusters] = await Promise.all([standaloneInstances, pendingEksClusters]);
+
   const mayHaveEks = eksClusters.items.length > 0 || !eksClusters.isComplete;
   const listings = {
     region,

@@ -14,6 +14,7 @@ export async function readStores(
 ): Promise<Listing<StoreConfig>> {
   const dynamodb = reader.getClient(DynamoDBClient, home.region);
   const listings: Listing<unknown>[] = [home.tableNames, standby.tableNames, buckets];
+
   const commonTables = home.tableNames.items.filter((name) => standby.tableNames.items.includes(name));
   const globalTables = await flatMapInBatches(commonTables, async (name) => {
     const replicas = await reader.list(
@@ -28,6 +29,7 @@ export async function readStores(
     listings.push(replicas);
     return replicas.items.includes(standby.region) ? [{ kind: 'dynamodb-table' as const, name }] : [];
   });
+
   const regionByBucket = new Map(buckets.items.map((item) => [item.name, item.region]));
   const regionBuckets = buckets.items.filter(({ region }) => region === home.region || region === standby.region);
   const replications = await flatMapInBatches(regionBuckets, async ({ name: from, region: sourceRegion = '' }) => {
@@ -44,6 +46,7 @@ export async function readStores(
     home: home.region,
     standby: standby.region,
   });
+
   return {
     items: [...globalTables, ...bucketPairs],
     isComplete: listings.every(({ isComplete }) => isComplete),

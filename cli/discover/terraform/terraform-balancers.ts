@@ -81,6 +81,7 @@ export function listTerraformLoadBalancers(
   );
   const findCertificates = indexBy(listByType('aws_acm_certificate'), getResourceArn);
   const findRecords = indexBy(records, (each) => normalizeHostName(asString(each['fqdn'])));
+
   return listByType('aws_lb').map((attributes) => {
     const listeners = findListeners(getResourceArn(attributes));
     const certificates = findCertificates(
@@ -88,12 +89,14 @@ export function listTerraformLoadBalancers(
         asString(each['certificate_arn']),
       ),
     );
+
     const validationRecordNames = certificates
       .flatMap((certificate) => asBlocks(certificate['domain_validation_options']))
       .map((each) => normalizeHostName(asString(each['resource_record_name'])));
     const [validationZoneId, ...others] = dedupeNonEmpty(
       findRecords(validationRecordNames).map((each) => asString(each['zone_id'])),
     );
+
     const names = certificates.flatMap((certificate) => [
       asString(certificate['domain_name']) || asString(certificate['domain']),
       ...asStrings(certificate['subject_alternative_names']),

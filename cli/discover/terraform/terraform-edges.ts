@@ -85,6 +85,7 @@ export function listTerraformGateways(
   );
   const findVpcLinks = indexResources(['aws_api_gateway_vpc_link'], (attributes) => asString(attributes['id']));
   const findBalancers = indexResources(['aws_lb'], (attributes) => normalizeHostName(asString(attributes['dns_name'])));
+
   const listBalancerArns = (attributes: TerraformAttributes): readonly string[] => {
     const uri = asString(attributes['uri']) || asString(attributes['integration_uri']);
     return [
@@ -93,6 +94,7 @@ export function listTerraformGateways(
       uri.includes(':listener/') ? getBalancerArn(uri) : asString(attributes['integration_target']),
     ];
   };
+
   return [
     ...listRegionalByType('aws_api_gateway_domain_name'),
     ...listRegionalByType('aws_apigatewayv2_domain_name'),

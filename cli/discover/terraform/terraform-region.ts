@@ -30,6 +30,7 @@ import { listTerraformVariables } from './terraform-references.ts';
 export function toTerraformRegionInventory(region: string, resources: readonly TerraformResource[]): RegionInventory {
   const regionResources = resources.filter((resource) => resource.region === region);
   const [listByType, listAllByType] = [indexResourcesByType(regionResources), indexResourcesByType(resources)];
+
   const findInstances = indexBy(listByType('aws_rds_cluster_instance'), (each) =>
     normalizeRdsId(asString(each['cluster_identifier'])),
   );
@@ -39,12 +40,14 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
     );
     return declaredIds.length > 0 ? declaredIds : asStrings(cluster['cluster_members']);
   };
+
   const findAttachments = indexBy(listByType('aws_autoscaling_attachment'), (each) =>
     asString(each['autoscaling_group_name']),
   );
   const findForwardActions = indexBy(listForwardActions(listByType), (groups) =>
     groups.map((group) => asString(group['arn'])),
   );
+
   /** Returns the names of the resources of one type that are in this region, or have a replica in it. */
   const listNamesInRegion = (type: string, replicaRegionKey: string): readonly string[] =>
     dedupeNonEmpty(
@@ -59,6 +62,7 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
         )
         .map((resource) => asString(resource.attributes['name'])),
     );
+
   const toListing = <T>(type: string, convert: (attributes: TerraformAttributes) => T): Listing<T> =>
     toPartialListing(listByType(type).map(convert));
   return {

@@ -29,6 +29,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
   const states = await readStates(files);
   const resources = dedupeResources(states.flatMap((state) => state.resources));
   const listByType = indexResourcesByType(resources);
+
   const zones = listByType('aws_route53_zone').map((attributes) => ({
     id: asString(attributes['zone_id']),
     name: normalizeHostName(asString(attributes['name'])),
@@ -41,6 +42,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
       ),
     ),
   ];
+
   return {
     account: accounts.length === 1 ? accounts[0] : undefined,
     home: toTerraformRegionInventory(home, resources),
@@ -183,13 +185,16 @@ function toAliasesAndCnames(
     if (zoneName === undefined || name === zoneName || name.endsWith(`.${zoneName}`)) return name;
     return name === '' ? zoneName : `${name}.${zoneName}`;
   };
+
   const getKey = (attributes: TerraformAttributes): string =>
     `${asString(attributes['zone_id'])} ${getFullName(attributes)}`;
   const keysWithIpv6 = new Set(records.filter((attributes) => asString(attributes['type']) === 'AAAA').map(getKey));
+
   return records.flatMap((attributes) => {
     const [alias] = asBlocks(attributes['alias']);
     const [cnameTarget] = asString(attributes['type']) === 'CNAME' ? asStrings(attributes['records']) : [];
     if (cnameTarget === undefined && (alias === undefined || asString(attributes['type']) !== 'A')) return [];
+
     const [failoverPolicy] = asBlocks(attributes['failover_routing_policy']);
     const [weightedPolicy] = asBlocks(attributes['weighted_routing_policy']);
     return [

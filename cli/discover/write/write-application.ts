@@ -171,6 +171,7 @@ export function renderDatabase(
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
+
   const isReplica = !hasAuroraDatabase(draft);
   const guess = database.kind === 'known' && describeGuess(draft.databaseChoice, database.value.globalCluster);
   const renderBlock = (lines: readonly string[], lossHint: string): string[] => [
@@ -185,6 +186,7 @@ export function renderDatabase(
     `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
   const lossHint = 'the data loss in seconds that your business accepts';
+
   if (database.kind === 'not seen') {
     if (isReplica) {
       const home = renderFillIn(
@@ -194,6 +196,7 @@ export function renderDatabase(
       );
       return renderBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], lossHint);
     }
+
     const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
     const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedText === '' ? noneHint : `. ${unsupportedNote}`}`;
     const memberLines = (['home', 'standby'] as const).map((key) =>
@@ -201,6 +204,7 @@ export function renderDatabase(
     );
     return renderBlock([renderFillIn('globalCluster', hint, 6), ...memberLines], lossHint);
   }
+
   const { globalCluster, home, standby } = database.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
     renderSearchResult(key, id, {

@@ -120,6 +120,7 @@ function renderTrafficParts(
     inventory,
     mode,
   );
+
   const isHomeApiGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
   const targetDescription = isHomeApiGateway
     ? "the custom domain's execute-api name and its hosted zone id"
@@ -132,6 +133,7 @@ function renderTrafficParts(
       formatValue: ({ target, zoneId }) =>
         `{ target: ${toYamlScalar(target)}, zoneId: ${toYamlScalar(zoneId)} }${listRegionalNames(inventory).has(target) ? " # the region's own name: it never moves" : ''}`,
     });
+
   const certificateHint = "# CHECK: it is on the load balancer's certificate; no record of it was seen";
   const entrance = [
     renderSearchResult('record', traffic.record, {

@@ -28,12 +28,14 @@ export function listUnmovedAndUnclaimedNotes(
       .flatMap(({ traffic }) => [traffic.home, traffic.standby])
       .map((result) => result.kind === 'known' && result.value.target),
   );
+
   const regionalNames = [...listRegionalNames(inventory)].filter((name) => !targets.has(name));
   const strayNames = listPublicRecords(inventory)
     .filter(
       ({ name, target }) => isUnlistedBalancer(inventory, target) && !movedNames.includes(name) && !targets.has(name),
     )
     .map(({ name }) => name);
+
   return [
     ...(strayNames.length === 0
       ? []
@@ -79,6 +81,7 @@ function listUnclaimedNamesByLabel(
   const claimedGroupNames = new Set(
     services.filter((service) => service.kind === 'ec2').map((service) => service.resources.home.name),
   );
+
   return [
     [
       'load balancers',
@@ -100,12 +103,14 @@ export function listUnclaimedResources(drafts: readonly ApplicationDraft[], inve
   const { home, standby, buckets } = inventory;
   const replicatedNames = new Set(inventory.stores.items.map(getStoreName));
   const isReplicated = (name: string): boolean => replicatedNames.has(name);
+
   const claimedStores = new Set(drafts.flatMap((draft) => draft.stores));
   const storeNames = inventory.stores.items.filter((item) => !claimedStores.has(item)).map(getStoreName);
   const claimedCaches = new Set(drafts.flatMap((draft) => draft.caches));
   const cacheNames = inventory.caches.items
     .filter((item) => !claimedCaches.has(item))
     .map((item) => item.globalDatastore);
+
   const renderMissingInStandby = (
     label: string,
     names: readonly string[],
@@ -118,6 +123,7 @@ export function listUnclaimedResources(drafts: readonly ApplicationDraft[], inve
       : `in ${home.region}, not seen in ${standby.region}`;
     return missingNames.length === 0 ? [] : [`${label} ${locationText}: ${formatNameList(missingNames)}`];
   };
+
   const runbookBucket = getRunbookBucketName(DEFAULT_PREFIX, inventory.account ?? '', home.region);
   const bucketNames = buckets.items
     .filter((item) => item.region === home.region && !isReplicated(item.name) && item.name !== runbookBucket)
@@ -126,6 +132,7 @@ export function listUnclaimedResources(drafts: readonly ApplicationDraft[], inve
   const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
   const unclaimedServices = drafts[0]?.unclaimedServices ?? home.services.items.map(getQualifiedServiceName);
   const databaseNames = listUnclaimedDatabaseNames(drafts, inventory);
+
   return [
     ...(databaseNames.length === 0
       ? []

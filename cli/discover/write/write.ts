@@ -103,10 +103,12 @@ export function renderConfig(
         : []),
     ]),
   ];
+
   const result = parseConfig(body.join('\n'));
   const problems = (result.ok ? [] : result.failure).map((problem) =>
     drafts.length === 0 && problem.key === 'applications' ? { ...problem, fix: formatNoApplication(sources) } : problem,
   );
+
   const noteLines = listUnmovedAndUnclaimedNotes(drafts, sources.inventory).map(
     (note) => `# NOTE: ${collapseWhitespace(note)}`,
   );

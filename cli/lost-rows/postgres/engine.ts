@@ -129,12 +129,14 @@ async function readHolders(
     .flatMap((name) => findColumn(live, name) ?? [])
     .map(({ name, baseType, collate }, place) => `k.v${place}::${baseType} ${collate} as ${escapeIdentifier(name)}`);
   const lostRow = `(select ${columns.join()}) lost`;
+
   const nullTests = terms.map(({ sql }) => `num_nulls(${sql})`);
   const nullMasks = await selectForEach<[string]>(
     query,
     `select concat(${nullTests.join()}) from ${lostRow} where ${predicate}`,
     inputs,
   );
+
   const holders: (Values | undefined)[] = [];
   // An index serves `is not distinct from` only with a literal null, so each combination of nulls gets its own query.
   for (const mask of new Set(nullMasks.map((row) => row?.[0]))) {
@@ -145,6 +147,7 @@ async function readHolders(
         : `(${sql})${cast} ${operator} (select ${sql} from ${lostRow}) ${collate}`,
     );
     const lookup = renderLookup(live, names.map(renderText), [...matches, `(${predicate})`].join(' and '));
+
     const group = [...inputs.entries()].filter(([place]) => nullMasks[place]?.[0] === mask);
     const found = await selectForEach<Values>(
       query,

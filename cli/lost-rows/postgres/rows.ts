@@ -31,6 +31,7 @@ export async function readByLocation<Row extends unknown[]>(
   const keep = (rows: readonly (unknown[] | undefined)[]): void => {
     for (const row of rows) if (row !== undefined) found.set(row[0], row.slice(1) as Row);
   };
+
   for (const batch of splitIntoBatches(locations.toSorted(), BATCH_ROWS)) {
     const tidsById = new Map<string, string[]>();
     const indirect: Values[] = [];
@@ -40,6 +41,7 @@ export async function readByLocation<Row extends unknown[]>(
       else if (tidsById.has(id)) tidsById.get(id)?.push(tid);
       else tidsById.set(id, [tid]);
     }
+
     for (const parts of splitIntoBatches([...tidsById], BATCH_PARTS)) {
       const selects = parts.map(
         ([id], place) => `select ${selected.join()} from only ${id} t where t.ctid = any($${place + 1}::tid[])`,
@@ -47,10 +49,12 @@ export async function readByLocation<Row extends unknown[]>(
       const values = parts.map(([, tids]) => tids);
       keep(await query(selects.join(' union all '), values));
     }
+
     // A read through the parent is slow, because the server tries each location in every partition.
     const lookup = renderLookup(table, selected, 't.tableoid = k.v0::oid and t.ctid = k.v1::tid');
     keep(await selectForEach(query, lookup, indirect));
   }
+
   return locations.map((location) => {
     const row = found.get(location);
     if (row !== undefined) return row;
