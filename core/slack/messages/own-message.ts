@@ -1,7 +1,7 @@
 import { isGroupRound } from '../../engine/groups/groups.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { listPausedSteps } from './state.ts';
-import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread.ts';
+import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread-events.ts';
 
 /** Returns whether people must decide or do something about this one application of a group. */
 export function needsOwnMessage(operation: Operation): boolean {

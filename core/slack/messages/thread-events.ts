@@ -1,0 +1,295 @@
+import type { Config } from '../../base/config/schema.ts';
+import { servesBoth } from '../../base/config/serves.ts';
+import { KIND_TRAITS } from '../../base/kinds.ts';
+import { isSameIgnoringWording } from '../../base/same.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
+import { formatActOfPlan } from '../../engine/format/acts.ts';
+import { escapeEntities, formatBold, quoteFix, quoteText } from '../../engine/format/block-kit.ts';
+import { formatNote } from '../../engine/format/notes.ts';
+import { capitalize, formatSlackDateTime, quoteStepTitle } from '../../engine/format/text.ts';
+import { findSeparation } from '../../engine/groups/partner-wait.ts';
+import type { EventData, LedgerEvent } from '../../engine/ledger/ledger.ts';
+import type { OperationHistory } from '../../engine/ledger/stored.ts';
+import { foldOperation, type Operation } from '../../engine/operation.ts';
+import { getPauseDeadline } from '../../engine/runner/gate.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
+import { getStepDefinition } from '../../operations/registry.ts';
+import { isRoute53InSourceRegion } from '../../plan/plan.ts';
+import { hasRoute53AcceptedChange } from '../../steps/switch-traffic/users-stayed.ts';
+import { formatBakeEnd, formatRollback, formatWorkerRestart, isLeftToOtherOperation } from './adjustments.ts';
+import { formatFenceChange } from './fence-change.ts';
+import { formatLockOverrideLines } from './locks.ts';
+import { formatPageFailure } from './page-failure.ts';
+import { formatPlanLines } from './plan-lines.ts';
+import { listApplicableSteps } from './progress.ts';
+import { formatMentionPrefix, formatPersonName, formatPersonNames, listPeopleToNotify } from './state.ts';
+import { formatUncountedVote, formatVote, humanizeCode } from './thread-votes.ts';
+
+/** Returns a note if this event made an open approval request unnecessary, or '' otherwise. */
+const formatApprovalClosedNote = ({ at }: LedgerEvent, { rounds }: Operation): string =>
+  rounds.some(({ decision }) => decision?.outcome === 'not-needed' && decision.at === at)
+    ? '. *No approval is needed any more.*'
+    : '';
+
+// biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a flat table, with one case for each type of event
+export function formatEvent(
+  event: LedgerEvent,
+  operation: Operation,
+  history: OperationHistory,
+  config: Config,
+): string | undefined {
+  switch (event.type) {
+    case 'operation-requested':
+      return [
+        `${formatPersonName(config, operation.request.requester)} requested it: ${quoteText(event.data.reason, 400) || 'no reason given'}`,
+        ...formatLockOverrideLines({ ...operation, request: { ...operation.request, locksSinceRequest: [] } }, config),
+        ...(KIND_TRAITS[operation.plan.kind].needsApproval ? [] : formatPlanLines(operation)),
+      ].join('\n');
+    case 'application-locked':
+      return `:lock: *${formatPersonName(config, event.by)} has locked ${operation.application}* since this was requested: ${quoteText(event.data.reason, 400)}. This operation continues, but Muster no longer retries a paused step. To stop it, use the button in its message`;
+    case 'mode-deployed':
+      return event.data.isAbandoned
+        ? `${formatMentionsIfEnded(operation, config)}*A deployment lowers ${operation.application} to \`mode: ${event.data.mode}\`.* Muster then keeps no fence, and undoes no change of this operation. See what is left to you: \`/dr status ${operation.application}\``
+        : `*A deployment raises ${operation.application} to \`mode: ${event.data.mode}\`.* Muster then takes up what is still due of this operation, such as a fence.`;
+    case 'deploy-forced': {
+      const deployCount = history.events.filter(({ type, seq }) => type === event.type && seq <= event.seq).length;
+      return `*Muster was deployed ${deployCount === 1 ? '' : `${deployCount} times `}during this operation* (\`deployDuringOperation\`). The plan and its approvals stay valid. If a step fails with \`AccessDenied\` now, deploy the version from before.`;
+    }
+    case 'approval-asked':
+      return [formatApprovalRequested(event.data), ...formatPlanOrDiff(operation, event.data.round)].join('\n');
+    case 'approval-decided':
+      if (event.data.decision === 'not-needed')
+        return `Round ${event.data.round}: ${event.data.why ?? 'the planned move can continue'}. *No approval is needed any more.*`;
+      return event.data.by.length === 0
+        ? `Round ${event.data.round}: ${event.data.decision}.`
+        : `Round ${event.data.round}: *${event.data.decision}* by ${formatPersonNames(config, event.data.by)}.`;
+    case 'step-acting':
+      return event.data.noReturn === true
+        ? `${formatBold(`${quoteStepTitle(event.data.step, operation)}:`)} ${quoteText(formatActOfPlan(event.data.act, operation.plan), 300)}. *Point of no return*.`
+        : `${quoteStepTitle(event.data.step, operation)}: ${quoteText(formatActOfPlan(event.data.act, operation.plan), 300)}`;
+    case 'step-refused':
+      // The note before it has the line.
+      if (event.data.isGivenUp) return undefined;
+      if (event.data.called === false) {
+        return `${formatBold(`${quoteStepTitle(event.data.step, operation)}: not called`)}, since an abort came first (${quoteText(formatActOfPlan(event.data.act, operation.plan), 200)})`;
+      }
+      return `${quoteStepTitle(event.data.step, operation)}: AWS refused it, and nothing changed (${quoteText(formatActOfPlan(event.data.act, operation.plan), 200)}): ${quoteText(event.data.error, 400)}`;
+    case 'step-cancelled':
+      // Skip this line if the `step-paused` line gives the same reason.
+      if (operation.steps.get(event.data.step)?.pause?.why === event.data.why) return undefined;
+      return `${formatBold(`${quoteStepTitle(event.data.step, operation)}:`)} ${quoteText(event.data.why, 500)}`;
+    case 'database-observed':
+      return `Database, as AWS says: ${quoteText(event.data.says, 400)}`;
+    case 'step-noted':
+      // The pause that follows has the same text.
+      if (event.data.note.kind === 'partner-awaited' && event.data.note.isQuestion) return undefined;
+      // A change that was reverted outside Muster gets a separate notice, and the pace of checks is no news.
+      return isRepeatedNote(event, operation) || ['set-back', 'main-entrance-checked'].includes(event.data.note.kind)
+        ? undefined
+        : `${NOTE_KINDS_NEEDING_ACTION.includes(event.data.note.kind) ? formatMentionsIfEnded(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
+    case 'step-done':
+      if (event.data.outcome === 'not-needed' && !listApplicableSteps(operation).includes(event.data.step))
+        return undefined;
+      return `${formatBold(`${quoteStepTitle(event.data.step, operation)}, ${humanizeCode(event.data.outcome)}:`)} ${quoteText(event.data.detail, 2_000)}${formatApprovalClosedNote(event, operation)}`;
+    case 'step-paused': {
+      const deadline = getPauseDeadline(operation, {
+        step: event.data.step,
+        pause: { ...event.data, at: event.at },
+      });
+      const deadlineText = deadline === undefined ? '' : ` by ${formatSlackDateTime(deadline)}`;
+      if (event.data.isQuestion)
+        return `${formatBold(`${quoteStepTitle(event.data.step, operation)} needs a confirmation`)}${deadlineText}: ${quoteText(event.data.why, 500)}`;
+      return `${formatBold(`${quoteStepTitle(event.data.step, operation)} is ${event.data.isStalled ? 'stuck' : 'paused'} and needs a decision`)}${deadlineText}: ${quoteFix(event.data.why)}.${formatCodeBlock(event.data.commands)}`;
+    }
+    case 'step-resumed':
+      return `${formatBold(`${quoteStepTitle(event.data.step, operation)}:`)} ${event.data.choice} by ${formatPersonName(config, event.data.by)}`;
+    case 'approval-paged': {
+      const { round, stage, stages, why } = event.data;
+      const stageText = `${stage} of ${stages}${round === 1 ? '' : `, round ${round}`}`;
+      // This event is usually recorded before SNS answers, so the page may still fail.
+      return `*Muster is paging the approvers* (${stageText}): ${quoteText(why, 300)}`;
+    }
+    case 'approval-page-failed': {
+      const { error, isRetry, round, stage } = event.data;
+      if (isRetry) return undefined;
+      return `Page ${stage}${round === 1 ? '' : ` of round ${round}`} failed. ${formatPageFailure(error)}`;
+    }
+    case 'page-failed':
+      return formatPageFailure(event.data.error);
+    case 'page-recovered':
+      return 'Paging works again: SNS has accepted a page.';
+    case 'operation-revived':
+      return `Muster started it again: ${quoteText(event.data.why, 400)}`;
+    case 'operation-undone':
+      return formatRollback(event.data);
+    case 'fence-acting':
+      if (event.data.runsTwice)
+        return `*A worker runs in both regions, or away from the application.* Muster stops it: ${quoteText(formatActOfPlan(event.data.act, operation.plan), 300)}`;
+      return `Muster keeps ${event.data.change.resource.kind === 'record' ? `users away from ${operation.plan.from}` : `${operation.plan.from} fenced`}: ${quoteText(formatActOfPlan(event.data.act, operation.plan), 300)}`;
+    case 'fence-observed':
+      return formatFenceChange(event, operation.plan.from, history.events);
+    case 'home-observed':
+      return event.data.verdict === 'impaired' && hasMusterStoppedHome(operation, event.at)
+        ? undefined
+        : formatHomeChange(event, operation, history);
+    case 'region-observed':
+      return event.data.isLost
+        ? `*${event.data.region} does not answer any more.* Muster asks you if the move cannot go on without it`
+        : `*${event.data.region} answers again.* The ${operation.plan.forced ? 'forced' : 'planned'} move continues${formatApprovalClosedNote(event, operation)}`;
+    case 'fence-lifted':
+      return `*${operation.plan.from} is no longer fenced*, by ${event.by === 'muster:reconciler' ? 'Muster' : formatPersonName(config, event.by)}: ${quoteText(event.data.why, 400)}. ${formatFenceLiftEffect(event.data)}`;
+    case 'side-scaled-in':
+      // Post nothing if the application was moved outside Muster, because a separate notice reports that.
+      if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
+      // With `serves: both`, the standby keeps its users and its count after a failback, so there is no scale-in to
+      // report.
+      if (
+        servesBoth(getApprovedApp(operation)) &&
+        KIND_TRAITS[operation.plan.kind].movesTo === 'home' &&
+        event.data.done.length + event.data.left.length === 0
+      )
+        return undefined;
+      return formatBakeEnd(event.data);
+    case 'rescue-observed':
+      return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${RESCUE_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
+    case 'intent-met': {
+      const { workers } = event.data;
+      const mentions = workers?.left.length ? formatMentionsIfEnded(operation, config) : '';
+      return `${mentions}${operation.application} is back in ${operation.plan.to}.${workers ? ` ${formatWorkerRestart(workers)}` : ''}`;
+    }
+    case 'home-restored':
+      // Post nothing if no resource was restored because a later operation has taken over.
+      if (event.data.done.length === 0 && event.data.left.some(isLeftToOtherOperation)) return undefined;
+      return `${operation.plan.from}: ${formatRollback(event.data)}`;
+    case 'vote':
+      return (
+        formatUncountedVote(event.data, event.at, operation, config) ??
+        formatVote(event.data, event.at, operation, config)
+      );
+    default:
+      // Internal events, such as task tokens, starts and drafts, get no line. The end has its own reply
+      // (`renderNotificationReply`).
+      return undefined;
+  }
+}
+
+/**
+ * Prefixes the text with the step's title, unless the step is internal, like those that request approval or close the
+ * operation.
+ */
+const prefixWithStep = (step: StepId, text: string, operation: Operation): string =>
+  getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${text}` : capitalize(text);
+
+const NOTE_KINDS_NEEDING_ACTION: readonly string[] = [
+  'scaling-bounds-refused',
+  'instance-refused',
+  'instance-lost',
+  'instance-ready',
+];
+
+export const SNAPSHOT_STATES_NEEDING_PEOPLE: readonly string[] = ['refused', 'failed'];
+
+/** If the operation has ended, @-mentions its requester and approvers so that Slack notifies them. */
+const formatMentionsIfEnded = (operation: Operation, config: Config): string =>
+  operation.ended === undefined
+    ? ''
+    : formatMentionPrefix(listPeopleToNotify(operation, config, { phase: 'ended', ended: operation.ended }));
+
+const RESCUE_SNAPSHOT_TEXTS = {
+  copying: 'Muster is copying the snapshot of the writes that were not replicated',
+  refused: 'The writes that were not replicated are NOT kept yet',
+  kept: 'A snapshot keeps the writes that were not replicated',
+  failed: 'The writes that were not replicated are NOT kept',
+  deleted: 'Someone has deleted the writes that were not replicated',
+  'never-came': 'Writes that were not replicated are lost, if there were any',
+} as const satisfies Record<EventData['rescue-observed']['state'], string>;
+
+/**
+ * Returns whether the thread already has the note. The ledger has it for each refused call, but people need it once.
+ */
+const isRepeatedNote = ({ at, data }: Extract<LedgerEvent, { type: 'step-noted' }>, { notes }: Operation): boolean =>
+  notes.some((note) => note.at < at && note.step === data.step && isSameIgnoringWording(note.note, data.note));
+
+function formatApprovalRequested({ why, deadline, round, planHash }: EventData['approval-asked']): string {
+  const headline = why === null ? 'Approval is needed' : '*Approval is needed again*';
+  const reasonText = why === null ? '' : ` Why: ${quoteText(why, 500).replace(/\.$/, '')}.`;
+  return `${headline} until ${formatSlackDateTime(deadline)} (round ${round}, plan \`${planHash.slice(0, 12)}\`).${reasonText}`;
+}
+
+/** Returns the full plan of the first round. For a later one, returns the differences from the round before. */
+function formatPlanOrDiff(operation: Operation, askedRound: number): readonly string[] {
+  const [previousRound, round] = [askedRound - 1, askedRound].map((roundNumber) =>
+    operation.rounds.find(({ round }) => round === roundNumber),
+  );
+  if (round === undefined) return [];
+  const formatLines = ({ plan, facts }: Pick<Operation, 'plan' | 'facts'>): readonly string[] =>
+    formatPlanLines({ ...operation, plan, facts });
+  if (previousRound === undefined) return formatLines(round);
+  const previousLines = new Set(formatLines(previousRound));
+  const changedLines = formatLines(round).filter((line) => !previousLines.has(line));
+  return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
+}
+
+/**
+ * Returns whether Muster had scaled a home service to zero by `asOf`. The effects of its own fence are not reported as
+ * a failure.
+ */
+const hasMusterStoppedHome = ({ home, plan, steps }: Operation, asOf: string): boolean =>
+  [...home.fenceActs, ...[...steps.values()].flatMap(({ acts }) => acts)].some(
+    ({ act, at }) =>
+      at <= asOf && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
+  );
+
+/**
+ * Returns what changed at home, and what that means for people. It goes by the events before this one, so that the line
+ * is the same whenever it is posted.
+ */
+function formatHomeChange(
+  { data: { isApplicationUnchecked, verdict, says }, seq, at }: Extract<LedgerEvent, { type: 'home-observed' }>,
+  operation: Operation,
+  { events }: OperationHistory,
+): string {
+  const earlierEvents = events.filter((event) => event.seq < seq);
+  const earlierState = foldOperation(operation.id, earlierEvents, [], []) ?? operation;
+  const { facts, home, noReturn, notes, plan, steps } = earlierState;
+  // Without a database, the point of no return is recorded only in the `abort#` stream.
+  const isPastNoReturn =
+    noReturn !== undefined ||
+    operation.standingNoReturns.some((entry) => entry.at <= at) ||
+    // Also count an irreversible call that AWS later refused or abandoned, which `standingNoReturns` omits.
+    (operation.noReturn !== undefined &&
+      [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true)));
+  const wasHealthy = (home.states.at(-1)?.state ?? facts.verdict) === 'healthy';
+  const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
+  const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
+  const noReturnText = 'The move is past its point of no return';
+  const trafficStep = steps.get('switch-traffic');
+  const haveUsersMoved =
+    (trafficStep?.status === 'done' && trafficStep.outcome !== 'skipped') || hasRoute53AcceptedChange({ notes });
+  const dependencyText =
+    isRoute53InSourceRegion(plan) && !haveUsersMoved
+      ? 'Unless a health check moves users, the move needs Route 53’s API there'
+      : 'The move does not need it';
+  switch (verdict) {
+    case 'lost':
+      return `*${plan.from} does not answer any more.* ${detail}. ${dependencyText}`;
+    case 'impaired':
+      return `*${partialChangeText}.* ${detail}. ${isPastNoReturn ? noReturnText : 'Abort is still possible'}`;
+    case 'healthy':
+      if (isApplicationUnchecked)
+        return `*${plan.from} answers, but Muster cannot check the application there.* ${detail}`;
+      if (findSeparation(earlierState)?.isAhead) return `*${plan.from} is healthy again.* ${detail}`;
+      return isPastNoReturn
+        ? `*${plan.from} is healthy again.* ${detail}. ${noReturnText}`
+        : `*${plan.from} is healthy again.* ${detail}. Abort if it stays healthy. This forced move may lose the writes that it takes now`;
+  }
+}
+
+/** Formats commands as a code block, which Slack leaves unchanged, so that people can copy them. */
+const formatCodeBlock = (commands: readonly string[] = []): string =>
+  commands.length === 0 ? '' : `\n\`\`\`${commands.map(escapeEntities).join('\n')}\`\`\``;
+
+function formatFenceLiftEffect({ cause, restores }: EventData['fence-lifted']): string {
+  if (restores) return 'Muster starts again what it had stopped there.';
+  return cause === 'database-kept' ? 'That move starts the services.' : 'Muster changes nothing there.';
+}
