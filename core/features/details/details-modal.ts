@@ -27,8 +27,9 @@ import {
   listSnapshotLinks,
   listTrafficLinks,
 } from '../../slack/messages/console-links.ts';
+import { listToDos } from '../../slack/messages/end-to-dos.ts';
 import type { ToDo } from '../../slack/messages/left-to-do.ts';
-import { formatEndedLines, formatResultLines, listToDos, type OperationEnd } from '../../slack/messages/root-ended.ts';
+import { formatEndedLines, formatResultLines, type OperationEnd } from '../../slack/messages/root-ended.ts';
 import { formatShortTitle, formatStateLabel } from '../../slack/messages/root-headline.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';

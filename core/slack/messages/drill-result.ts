@@ -1,0 +1,74 @@
+import type { DrillStepCheckResult } from '../../base/check-results.ts';
+import { mayMove } from '../../base/mode.ts';
+import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../../engine/drill-growth.ts';
+import { formatBold, formatList, quoteText } from '../../engine/format/block-kit.ts';
+import { shortenToSentences } from '../../engine/format/text.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { formatAnswer, formatVerdict } from '../../engine/verdict/format.ts';
+import { type DrillCheck, judgeAfterDrill, listDrillChecks } from '../../operations/drill-checks.ts';
+import { listDrillLeftovers } from '../../operations/drill-leftovers.ts';
+import { formatNextActionAdvice } from './next-command.ts';
+
+/** Returns a drill's result: leftovers, the verdict, and then the checks, with failed checks first. */
+export function formatDrillLines(operation: Operation): readonly string[] {
+  const checks = listDrillChecks(operation);
+  const listChecks = (result: DrillStepCheckResult) => checks.filter((check) => check.result === result);
+  const [failedChecks, unmeasuredChecks, warnedChecks, passedChecks] = [
+    listChecks('fail'),
+    listChecks('not-measured'),
+    listChecks('warn'),
+    listChecks('pass'),
+  ];
+  const createLineFormatter = (sign: string) => (check: { readonly name: string; readonly says: string }) =>
+    `${sign} ${formatBold(`${quoteText(check.name)}:`)} ${quoteText(shortenToSentences(check.says, 400), 400)}`;
+  const problemLines = [
+    ...failedChecks.map(createLineFormatter('✗')),
+    ...unmeasuredChecks.map(createLineFormatter('? Not checked:')),
+    ...warnedChecks.map(createLineFormatter('⚠')),
+  ];
+  return [
+    ...listDrillLeftovers(operation).map(
+      (leftover) => `:warning: *LEFT BEHIND:* ${quoteText(leftover)}. Muster tries again every minute.`,
+    ),
+    `*${formatDrillResult(checks)}* ${formatDrillConclusion(operation)}`.trimEnd(),
+    ...problemLines.slice(0, 4),
+    ...(problemLines.length > 4 ? [`... and ${problemLines.length - 4} more in the thread`] : []),
+    // List the passed checks only if some did not pass. Otherwise the verdict already says that all passed.
+    ...(passedChecks.length === 0 || problemLines.length === 0
+      ? []
+      : [
+          `✓ ${formatList(
+            passedChecks.map(({ name }) => quoteText(name)),
+            5,
+          )}`,
+        ]),
+    ...(operation.ended?.outcome === 'succeeded' ? [] : [`*Next:* ${formatNextActionAdvice(operation)}`]),
+  ];
+}
+
+function formatDrillResult(checks: readonly DrillCheck[]): string {
+  const count = (result: DrillStepCheckResult) => checks.filter((check) => check.result === result).length;
+  if (count('fail') > 0) return `${count('fail')} of ${checks.length} checks failed.`;
+  if (count('not-measured') > 0) return `${count('not-measured')} of ${checks.length} checks did not run.`;
+  if (count('warn') > 0) return `No check failed, but ${count('warn')} of ${checks.length} gave a warning.`;
+  return checks.length === 1 ? 'The check passed.' : `All ${checks.length} checks passed.`;
+}
+
+function formatDrillConclusion(operation: Operation): string {
+  const { application, plan } = operation;
+  const verdict = judgeAfterDrill(operation);
+  const { app } = operation.request.terms;
+  const hasStartedNothing = hasDrillStartedNothing(operation);
+  if (verdict.answer === 'ready' && mayMove(app))
+    return hasStartedNothing ? NOTHING_STARTED_TEXT : `${application} could move to ${plan.to} now.`;
+  // A check that did not run is listed below, and does not count in the status.
+  const hasFailed = listDrillChecks(operation).some(({ result }) => result === 'fail');
+  if (verdict.answer === 'unknown' && !hasFailed && verdict.reasons.every(({ source }) => source === 'drill-check'))
+    return hasStartedNothing ? NOTHING_STARTED_TEXT : '';
+  // Omit the reason if it is one of the drill's checks, which are listed below the verdict.
+  const conclusion =
+    verdict.reasons[0]?.source === 'drill-check'
+      ? `${formatAnswer(application, verdict.answer, app)}.`
+      : formatVerdict(application, plan.to, verdict, app);
+  return hasStartedNothing ? `${conclusion} ${NOTHING_STARTED_TEXT}` : conclusion;
+}

@@ -1,0 +1,131 @@
+import type { Config } from '../../base/config/schema.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
+import { formatFailedAdjustment } from '../../engine/format/resources.ts';
+import { capitalize, quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
+import { mayHaveMovedApplication } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { withRecordedMode } from '../../engine/withheld.ts';
+import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { listFollowUps, withoutDeletionCommands, withoutRebuildAdvice } from '../../operations/follow-ups.ts';
+import { getWording } from '../../operations/registry.ts';
+import { isMoveFromHome } from '../../plan/plan.ts';
+import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
+import { wasStopRequested } from '../../steps/fence/verdict.ts';
+import { listOpenReportToDos } from '../../steps/switch-workers/to-dos.ts';
+import { needsRepairByHand } from './adjustments.ts';
+import { isFenceRolledBack, wasLastObservedFenced } from './fence-at-end.ts';
+import { formatFollowUp } from './follow-ups.ts';
+import { createToDo, sortFollowUp, type ToDo, withUnknownDeadline } from './left-to-do.ts';
+import { formatNextActionAdvice } from './next-command.ts';
+import {
+  listDeletionToDos,
+  listLeftByFailbackToDos,
+  listScaleInToDos,
+  listSkippedSyncToDos,
+  listSkippedTrafficToDos,
+  listUserCheckToDos,
+} from './step-to-dos.ts';
+import { describeUsers } from './users.ts';
+
+/**
+ * Returns the to-dos after an operation, most dangerous first. Lists at most `maxCount` failed rollbacks and `maxCount`
+ * report notes, and gives a count of the rest.
+ */
+export function listToDos(
+  operation: Operation,
+  { at }: NonNullable<Operation['ended']>,
+  { applications, deployment }: Config,
+  now: string,
+  maxCount = 2,
+): readonly ToDo[] {
+  const { plan, rollback } = operation;
+  const failedRollbacks = rollback?.left.filter(needsRepairByHand) ?? [];
+  const reportToDos = listOpenReportToDos(operation);
+  const followUps = listFollowUps(
+    [operation],
+    [],
+    withRecordedMode(applications[operation.application], operation),
+    now,
+  ).map((followUp) =>
+    isServedAfterMove(operation) || isMoveFromHome(operation.plan)
+      ? withoutDeletionCommands(followUp)
+      : withoutRebuildAdvice(followUp),
+  );
+  const listFollowUpToDos = (...kinds: readonly string[]): readonly ToDo[] =>
+    followUps
+      .filter(({ kind }) => kinds.includes(kind))
+      .map((followUp) => ({
+        text: formatFollowUp(followUp, deployment.runbookUrl),
+        items: sortFollowUp(followUp, followUps).map((item) =>
+          followUp.operation === operation.id ? item : withUnknownDeadline(item),
+        ),
+        followUp,
+      }));
+  const toDos = [
+    ...listSkippedTrafficToDos(operation),
+    ...(wasStopRequested(operation) && !mayHaveMovedApplication(operation)
+      ? [createToDo(`*Start again what you have stopped in ${plan.from}.* Its database is still the writer.`)]
+      : []),
+    ...listFollowUpToDos('fence', 'skipped', 'unmoved'),
+    ...listLeftByFailbackToDos(operation),
+    ...(wasLastObservedFenced(operation) && !isFenceRolledBack(operation)
+      ? [
+          createToDo(
+            `*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`,
+          ),
+        ]
+      : []),
+    ...failedRollbacks
+      .slice(0, maxCount)
+      .map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 160))
+      .map((text) => createToDo(`*Restore this yourself:* ${text}.`, `Restore by hand ${text}.`)),
+    ...(failedRollbacks.length > maxCount
+      ? [createToDo(`Restore ${failedRollbacks.length - maxCount} more resources. The thread names them.`)]
+      : []),
+    ...listSkippedSyncToDos(operation),
+    ...listDeletionToDos(operation),
+    ...reportToDos.slice(0, maxCount).map((note) => createReportToDo(note, operation)),
+    // Point to the ledger export, because the remaining notes are in the `operation-ended` event but not in the report
+    // document.
+    ...(reportToDos.length > maxCount
+      ? [
+          createToDo(
+            `Read ${reportToDos.length - maxCount} more under \`toDo\` in the output of \`npx --no-install muster ledger export --since ${at.slice(0, 10)}\`.`,
+            `Read ${reportToDos.length - maxCount} more in Details.`,
+          ),
+        ]
+      : []),
+    ...listFollowUpToDos('code', 'backup', 'snapshot', 'pin'),
+    ...listScaleInToDos(operation),
+    ...listUserCheckToDos(operation),
+  ];
+  const advice = formatNextActionAdvice(operation);
+  const [noStandby] = listFollowUpToDos('standby');
+  if (noStandby !== undefined)
+    return [
+      ...toDos,
+      needsNoNextCommand(operation) ? noStandby : { ...noStandby, text: `${noStandby.text} ${advice}` },
+    ];
+  return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, { text: advice, items: [] }];
+}
+
+/**
+ * Converts a report note to a to-do. A note about keeping a snapshot can wait. Any other note is urgent, because it
+ * describes something that does not work yet.
+ */
+function createReportToDo(note: string, operation: Operation): ToDo {
+  const text = withFullStop(capitalize(quoteFirstSentence(note, 200)));
+  const snapshot = getLatestVerifiedSnapshot(operation)?.snapshot;
+  const sort = snapshot && note.includes(snapshot) ? 'later' : 'do';
+  return { text, items: [{ sort, text }], fullText: withFullStop(capitalize(quoteText(note, 1_500))) };
+}
+
+/** Returns whether the region that took over was last seen with the writer and with all users served. */
+function isServedAfterMove(operation: Operation): boolean {
+  const { canWrite, regions = [] } = describeUsers(operation)?.claims.users ?? {};
+  return canWrite === 'all' && !regions.includes(operation.plan.from) && !isWriterBackInOldRegion(operation);
+}
+
+/** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */
+const needsNoNextCommand = ({ ended, plan }: Operation): boolean =>
+  ended?.outcome === 'succeeded' && getWording(plan).afterSuccess === null;
