@@ -2,7 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { context, type Message, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatMethodClause, formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { formatHomeOutage } from './decision.ts';
+import { formatHomeOutage } from './home-outage.ts';
 import { CUT_EFFECTS_BLOCK_ID } from './pause-effects.ts';
 import { findOpenApproval, formatApproveAloneHint, formatPersonName, formatPersonNames, type Phase } from './state.ts';
 
