@@ -58,10 +58,12 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
   // Configurable, because CDK enables termination protection before it deploys, so a failed first deployment could not
   // be deleted. The ledger and its keys are retained either way.
   const terminationProtection = otherSettings.protected;
+
   // Prefer `account` of muster.yaml, so that Muster's stacks keep their account if CDK runs with other credentials.
   const account = config.account ?? process.env['CDK_DEFAULT_ACCOUNT'];
   const musterAccountDeployment = scopeToAccount(deployment, undefined);
   const env = { region: deployment.region, ...(account === undefined ? {} : { account }) };
+
   const muster = new MusterStack(app, MAIN_STACK_ID, {
     stackName: deployment.prefix,
     description: 'Muster: moves applications out of a lost region and back, from Slack',
@@ -73,6 +75,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
     ...(alarmEmail === undefined ? {} : { alarmEmail }),
     ...(deployDuringOperation === undefined ? {} : { deployDuringOperation }),
   });
+
   const addStopStack = (
     id: string,
     target: { readonly deployment: DeploymentTarget; readonly env: Environment },
@@ -88,6 +91,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
           terminationProtection,
         });
   const stop = addStopStack('Stop', { deployment: musterAccountDeployment, env });
+
   const homes = listHomeRegions(deployment).map(
     (home) =>
       new HomeStack(app, `Home-${home}`, {
@@ -101,6 +105,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
         alarmEmail,
       }),
   );
+
   const otherAccounts = listOtherAccounts(config).map((accountConfig) => {
     const otherAccountEnv = { region: deployment.region, account: accountConfig.id };
     return {
@@ -118,6 +123,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
       }),
     };
   });
+
   const clustersByStack = groupBy(listEksClusters(config), (cluster) => getEksStackId(cluster.region, cluster.account));
   const eks = [...clustersByStack].flatMap(([id, clusters]) =>
     clusters.slice(0, 1).map(
@@ -132,8 +138,10 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
         }),
     ),
   );
+
   if (hasLoweredApplication(config))
     for (const stack of [...eks, ...otherAccounts.map(({ access }) => access)]) orderAfterDeployCheck(stack, muster);
+
   const stacks: MusterStacks = { muster, stop, homes, eks, otherAccounts };
   // cfn-lint, which guards many pipelines, refuses tags on a dashboard.
   const excludeResourceTypes = ['AWS::CloudWatch::Dashboard'];

@@ -11,6 +11,7 @@ export function formatHelp(topic: string | undefined, application = 'shop', grou
   const isAllowed = ({ name }: CommandSpec): boolean =>
     OPERATION_KINDS.every((kind) => kind !== name || mayRun(app, kind));
   const modeLines = [formatModeLine(application, app) ?? []].flat();
+
   const matches =
     topic === undefined
       ? []
@@ -20,6 +21,7 @@ export function formatHelp(topic: string | undefined, application = 'shop', grou
       ...matches.flatMap((spec) => formatCommandHelp(isAllowed(spec) ? spec : { ...spec, examples: [] }, application)),
       ...(matches.every(isAllowed) ? [] : modeLines),
     ].join('\n');
+
   const specs: readonly CommandSpec[] = COMMANDS.filter(isAllowed);
   const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([sectionId, title]) => [
     ...(specs.some(({ helpEntry }) => helpEntry?.section === sectionId) ? [`*${title}*`] : []),
@@ -33,6 +35,7 @@ export function formatHelp(topic: string | undefined, application = 'shop', grou
   const otherCommands = specs
     .filter(({ helpEntry, role }) => helpEntry === undefined && role !== 'anyone')
     .map(({ name }) => name);
+
   return [
     ...modeLines.map((line) => `${line} \`/dr plan ${application}\` shows the possible loss.`),
     ...menuLines,

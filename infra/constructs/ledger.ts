@@ -26,6 +26,7 @@ export class LedgerStore extends Construct {
 
   constructor(scope: Construct, id: string, deployment: DeploymentTarget) {
     super(scope, id);
+
     this.dataKey = new Key(this, 'DataKey', {
       description: `Encrypts the ledger of ${deployment.prefix}`,
       alias: `${deployment.prefix}-ledger-data`,
@@ -43,6 +44,7 @@ export class LedgerStore extends Construct {
       multiRegion: true,
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
     });
+
     this.table = new Table(this, 'Table', {
       tableName: getTableName(deployment),
       partitionKey: { name: 'stream', type: AttributeType.STRING },
@@ -57,6 +59,7 @@ export class LedgerStore extends Construct {
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
       resourcePolicy: createAppendOnlyPolicy(deployment),
     });
+
     this.archiveBucket = new Bucket(this, 'Archive', {
       objectLockEnabled: true,
       // In governance mode, a principal with s3:BypassGovernanceRetention can still undo a mistake. CloudTrail logs

@@ -20,9 +20,11 @@ export class MusterStateMachine extends Construct {
   constructor(scope: Construct, id: string, deployment: DeploymentTarget, kind: OperationKind) {
     super(scope, id);
     this.kind = kind;
+
     const path = resolvePackagePath(`statemachines/${kind}.asl.json`);
     // Upload the definition as an asset. Inline, all definitions would use a quarter of the template size limit.
     const definition = new Asset(this, 'Definition', { path });
+
     const logGroup = new LogGroup(this, 'Logs', {
       // The prefix /aws/vendedlogs/ avoids an entry in the size-limited logs resource policy (Step Functions,
       // "Logging").
@@ -36,6 +38,7 @@ export class MusterStateMachine extends Construct {
       new ServicePrincipal('states.amazonaws.com'),
       getMachineGrants(deployment, listInvokedFunctions(JSON.stringify(JSON.parse(readFileSync(path, 'utf8'))))),
     );
+
     this.machine = new CfnStateMachine(this, 'Machine', {
       stateMachineName: getMachineName(deployment, kind),
       stateMachineType: 'STANDARD',

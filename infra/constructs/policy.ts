@@ -31,6 +31,7 @@ export function createRole(
       throw new Error(`${id}: the grant ${grant.sid} needs a reason for its pattern, and only then`);
     }
   }
+
   const stack = Stack.of(scope);
   const measureLength = (grant: Grant): number => {
     const resources = grant.resources.map((resource) => flattenIntrinsic(stack.resolve(resource)));
@@ -39,12 +40,14 @@ export function createRole(
   };
   const splitGrants = joinGrants(grants).flatMap((grant) => splitGrant(grant, measureLength));
   const [inlineGrants = [], ...managedGrantLists] = packIntoPolicies(splitGrants, measureLength);
+
   const role = new Role(scope, id, {
     assumedBy,
     ...(roleName === undefined ? {} : { roleName }),
     inlinePolicies: { grants: new PolicyDocument({ statements: inlineGrants.map(toStatement) }) },
   });
   acknowledgeWildcards(role, grants);
+
   const policies = managedGrantLists.map((policyGrants, index) => {
     const statements = policyGrants.map(toStatement);
     const policy = new ManagedPolicy(scope, `${id}More${index + 1}`, { statements, roles: [role] });

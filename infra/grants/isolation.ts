@@ -70,6 +70,7 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
     ...(StringEquals && { conditions: { StringEquals } }),
     ...(resourcePatterns.includes('*') && { wildcardReason: 'FIS finds or creates these when the experiment starts' }),
   });
+
   const createdResources = 'route-table/* network-interface/* prefix-list/*';
   const createActions = 'CreateRouteTable CreateNetworkInterface CreateManagedPrefixList';
   const changeActions = 'CreateRoute DisassociateRouteTable ModifyVpcEndpoint ModifyManagedPrefixList';
@@ -77,8 +78,10 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
   const describedTypes =
     'NetworkInterfaces Vpcs VpcPeeringConnections ManagedPrefixLists Subnets RouteTables VpcEndpoints';
   const fisTagCondition = { 'aws:RequestTag/managedByFIS': 'true' };
+
   const subnets = listIsolatedSubnets(scopeToModes(deployment, 'move')).map((id) => `subnet/${id}`);
   if (subnets.length === 0) return [DENY_ALL_GRANT];
+
   return [
     allow('Create', createActions, createdResources, fisTagCondition),
     allow('Tag', 'CreateTags', createdResources, { ...fisTagCondition, 'ec2:CreateAction': createActions.split(' ') }),

@@ -28,6 +28,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
       threshold: 1,
     });
   }
+
   for (const { name, reservedConcurrency } of MAIN_FUNCTIONS.filter((spec) =>
     THROTTLE_ALARM_FUNCTIONS.includes(spec.name),
   )) {
@@ -43,6 +44,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
       threshold: 1,
     });
   }
+
   alarms.add({
     kind: 'dropped',
     description: 'An event could not be processed and waits in the queue of dropped events.',
@@ -52,6 +54,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
     }),
     threshold: 1,
   });
+
   for (const name of TABLE_STREAM_READERS) {
     alarms.add({
       kind: 'stream-age',
@@ -67,6 +70,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
     metric: createMusterMetric(deployment, 'LedgerChanged', Duration.minutes(1)),
     threshold: 1,
   });
+
   alarms.add({
     kind: 'machine',
     description: 'An execution of a state machine failed, timed out or was aborted outside Muster.',
@@ -80,6 +84,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
     threshold: 1,
     shouldPage: true,
   });
+
   alarms.add({
     kind: 'self-test',
     description: `No self-test has passed for ${SELF_TEST_OVERDUE_HOURS} hours: Muster may be dead.`,

@@ -44,11 +44,13 @@ export function addDashboard(
         }),
     );
   const day = Duration.days(1);
+
   const dashboard = new Dashboard(scope, 'Dashboard', { dashboardName: prefix });
   dashboard.addWidgets(
     new TextWidget({ width: 24, height: 2, markdown: `# ${prefix} in ${region}\nWhat an alarm means: ${runbookUrl}` }),
   );
   dashboard.addWidgets(new AlarmStatusWidget({ title: 'Alarms', width: 24, height: 4, alarms: [...alarms] }));
+
   dashboard.addWidgets(
     new SingleValueWidget({
       title: 'Last day',
@@ -66,6 +68,7 @@ export function addDashboard(
     }),
     new GraphWidget({ title: 'Operations started', width: 12, left: createExecutionMetrics('ExecutionsStarted') }),
   );
+
   dashboard.addWidgets(
     new GraphWidget({
       title: 'How far Slack and the archive are behind the ledger, ms',

@@ -81,6 +81,7 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
     loggingFormat: LoggingFormat.JSON,
     environment: { ...NODE_VARIABLES, ...getEksVariables(cluster, verb) },
   });
+
   const { vpc, region, deployments } = cluster;
   if (vpc === undefined) return;
   // Set the VPC on the L1 resource. CDK's `vpc` property needs the VPC's id, and would add a managed policy to the
@@ -89,6 +90,7 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
     subnetIds: vpc.subnets,
     securityGroupIds: vpc.securityGroups,
   };
+
   // Invoke `set` daily with a read-only event, because a function in a VPC fails its first call after 14 idle days.
   // `observe` needs no such rule, because readiness calls it every hour.
   const [first] = deployments;

@@ -54,6 +54,7 @@ export function writeDeploymentPackage(
         generateBootstrapVersionRule: false,
       }) as IReusableStackSynthesizer,
     });
+
     const { muster, stop, eks, otherAccounts } = musterApp;
     const stacksWithCode = new Set<Stack | undefined>([
       muster,
@@ -64,9 +65,11 @@ export function writeDeploymentPackage(
     const stacks = listMusterStacks(musterApp);
     for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });
+
     const assembly = musterApp.app.synth();
     // Check the limits before deleting any file, so that a failure leaves the previous package intact.
     requireWithinTemplateLimits(assembly.stacks);
+
     mkdirSync(packageFolder, { recursive: true });
     // Write main.tf first, so that even an interrupted package contains PACKAGE_MARK. Avoid a file copy, which would
     // keep the installed file's read-only mode, and block the next overwrite.
@@ -75,6 +78,7 @@ export function writeDeploymentPackage(
       rmSync(join(packageFolder, folder), { recursive: true, force: true });
       mkdirSync(join(packageFolder, folder), { recursive: true });
     }
+
     const packagedStacks = stacks.map((stack) =>
       writeStack(assembly, stack, stacksWithCode.has(stack), config, packageFolder),
     );

@@ -19,6 +19,7 @@ export function formatDrillLines(operation: Operation): readonly string[] {
     listChecks('warn'),
     listChecks('pass'),
   ];
+
   const createLineFormatter = (sign: string) => (check: { readonly name: string; readonly says: string }) =>
     `${sign} ${formatBold(`${quoteText(check.name)}:`)} ${quoteText(shortenToSentences(check.says, 400), 400)}`;
   const problemLines = [
@@ -26,6 +27,7 @@ export function formatDrillLines(operation: Operation): readonly string[] {
     ...unmeasuredChecks.map(createLineFormatter('? Not checked:')),
     ...warnedChecks.map(createLineFormatter('⚠')),
   ];
+
   return [
     ...listDrillLeftovers(operation).map(
       (leftover) => `:warning: *LEFT BEHIND:* ${quoteText(leftover)}. Muster tries again every minute.`,

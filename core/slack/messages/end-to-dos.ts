@@ -41,6 +41,7 @@ export function listToDos(
   const { plan, rollback } = operation;
   const failedRollbacks = rollback?.left.filter(needsRepairByHand) ?? [];
   const reportToDos = listOpenReportToDos(operation);
+
   const followUps = listFollowUps(
     [operation],
     [],
@@ -61,6 +62,7 @@ export function listToDos(
         ),
         followUp,
       }));
+
   const toDos = [
     ...listSkippedTrafficToDos(operation),
     ...(wasStopRequested(operation) && !mayHaveMovedApplication(operation)
@@ -99,6 +101,7 @@ export function listToDos(
     ...listScaleInToDos(operation),
     ...listUserCheckToDos(operation),
   ];
+
   const advice = formatNextActionAdvice(operation);
   const [noStandby] = listFollowUpToDos('standby');
   if (noStandby !== undefined)

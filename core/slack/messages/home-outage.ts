@@ -21,12 +21,14 @@ export function formatHomeOutage(
   const region = isMove(plan) ? getHomeRegion(plan) : getApprovedApp(operation)?.home;
   // Report no home outage for a failback, because home has no users yet.
   if (region === undefined || (isMove(plan) && region !== plan.from)) return undefined;
+
   const failedParts = (['lost', 'impaired'] as const).flatMap((verdict) =>
     (facts.home?.parts ?? []).filter((part) => part.verdict === verdict),
   );
   const [worstPart] = failedParts;
   if (worstPart === undefined || (worstPart.verdict !== 'lost' && worstPart.verdict !== 'impaired')) return undefined;
   if (facts.repairs !== undefined) return withFullStop(quoteFirstSentence(facts.repairs, 120));
+
   const watchedSince = facts.verdict === 'lost' ? facts.lostSince : facts.outageSince;
   const failingSince = watchedSince ?? failedParts.flatMap((observation) => observation.since ?? []).toSorted()[0];
   if (facts.verdict === 'lost') {
@@ -35,6 +37,7 @@ export function formatHomeOutage(
       ? `${region} has not answered${failingSince === undefined ? '' : ` since ${formatSlackTime(failingSince)}`}.`
       : `${region} did not answer${failingSince === undefined ? '' : ` at ${formatSlackTime(failingSince)}`}.`;
   }
+
   const partialText = worstPart.part === 'frontDoor' ? formatPartialOutage(operation) : undefined;
   return (
     partialText ??

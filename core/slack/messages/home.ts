@@ -47,9 +47,11 @@ export function formatHomeLines(
   isAwaitingRecheck = false,
 ): readonly string[] {
   if (home === undefined) return [];
+
   const hasUsers = !areUsersElsewhere && !users?.isUnlocated;
   const listParts = (verdict: HomePartObservation['verdict']): readonly HomePartObservation[] =>
     home.parts.filter((part) => part.verdict === verdict);
+
   const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
     listParts(verdict).map(({ part, says, since }) => {
       if (isAwaitingRecheck) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
@@ -62,6 +64,7 @@ export function formatHomeLines(
       return `• *Failed in ${region}:* ${failureText}${sinceText}. ${quoteText(says, 300)}.`;
     }),
   );
+
   const doesPageSpeakForUsers =
     hasUsers &&
     !hasFailingEntrance &&
@@ -71,6 +74,7 @@ export function formatHomeLines(
     ({ part, says }) =>
       `${!doesPageSpeakForUsers && part === 'frontDoor' ? 'application' : PART_LABELS[part]} (${quoteText(says, 120)})`,
   );
+
   const fencedTexts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
   // Leave out a part that the application does not have. Show a part that Muster could not check.
   const unknownTexts = listParts('unknown').flatMap(({ part, says, isFenced }) => {
@@ -79,6 +83,7 @@ export function formatHomeLines(
       part === 'database' && lag.known ? `; newest replication data point: ${formatDuration(lag.value.age_s)} old` : '';
     return [`${quoteText(says, 200)}${lagNote}`];
   });
+
   return [
     ...failureLines,
     `• *${failureLines.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${workingTexts.join('; ') || 'nothing that Muster checked'}.`,

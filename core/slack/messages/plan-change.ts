@@ -18,9 +18,11 @@ export function describePlanChange(
 ): { text: string; includesLossFigure: boolean } | undefined {
   const [round, previousRound] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
+
   const recovery = describeRecovery(round.plan.from, round.facts);
   if (recovery !== undefined && isRecoveryNews(operation.rounds.slice(0, -1)) && getDeclineEffect(operation) === 'ends')
     return { text: `${recovery}. Decline to stay. Approve ${formatMoveEffect(round)}`, includesLossFigure: false };
+
   const { lossIfStillDown_s } = round.facts;
   const [currentLoss_s, previousLoss_s] = [round, previousRound].map(
     (approvalRound) => approvalRound?.facts.expectedLoss_s,
@@ -32,6 +34,7 @@ export function describePlanChange(
     acceptedLoss_s !== null &&
     (round.isRenewal ? (lossIfStillDown_s ?? currentLoss_s.value) : currentLoss_s.value) > acceptedLoss_s &&
     round.plan.database.method === previousRound?.plan.database.method;
+
   const [maxLossText, approvedLossText] = [currentLoss_s, previousLoss_s].map((loss) =>
     loss?.known === true ? formatDuration(Math.ceil(loss.value)) : '',
   );

@@ -49,12 +49,14 @@ export function renderRootMessage(
 ): Message {
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
+
   const mentions = formatRootMentionPrefix(operation, config, phase);
   const title = formatTitle(operation, phase);
   const end = phase.phase === 'ended' ? summarizeEnd(operation, phase.ended, config, now) : undefined;
   const topLines = prependMentions(mentions, end?.result ?? formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
   const pageFailureLines = listPageFailureLines(operation);
+
   const spareRows =
     MAX_SCREEN_ROWS -
     countScreenRows([`# ${title}`, ...topLines.map(toShownText), ...pageFailureLines], 'desktop') -
@@ -62,6 +64,7 @@ export function renderRootMessage(
   const footerRows = countScreenRows([...formatNextDecisions(operation, phase), formatPlanIds(operation)], 'desktop');
   const effects = renderCutEffects(operation, phase, topLines, spareRows - footerRows);
   const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows - effects.rowCount);
+
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
     withClaims((end ? renderUnfoldedSection : section)(topLines.join('\n')), getRootMessageClaims(operation, phase)),

@@ -52,10 +52,12 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   if (operation.ended !== undefined) return { phase: 'ended', ended: operation.ended };
   const { abort } = operation;
   if (abort !== undefined) return { phase: 'aborting', by: abort.identity, reason: abort.reason ?? '' };
+
   const steps = [...operation.steps.values()];
   // The step needs a moment to close the question about its failing call.
   const isCallDecided = (findPendingAbort(operation) ?? findCallStallEnd(operation)) !== undefined;
   const pausedSteps = listPausedSteps(operation).filter(({ step }) => !(isCallDecided && step === 'promote-database'));
+
   const round = getCurrentRound(operation);
   const decision = round?.decision;
   const quorumPhase =
@@ -64,6 +66,7 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
       : quorumToPhase(evaluateQuorum(createVotingContext(config, operation), round, now), round);
   // People decide one thing at a time. An approval expires, so it comes before a pause in a parallel branch.
   if (quorumPhase?.phase === 'asking') return quorumPhase;
+
   const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
   const isEndingByDecline = answer?.outcome === 'declined' && getDeclineEffect(operation) === 'ends';
   if (pausedSteps.length > 0 && !isEndingByDecline) return { phase: 'paused', steps: pausedSteps };
@@ -71,6 +74,7 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
   if (decision === undefined) return quorumPhase ?? { phase: 'starting' };
+
   // Once approved work has begun, the operation keeps running whatever a later round decides, unless a decline ends it.
   const hasApprovedWorkBegun = !isEndingByDecline && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
   if (decision.outcome === 'approved' || decision.outcome === 'not-needed' || hasApprovedWorkBegun) {
@@ -86,6 +90,7 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
       ? { phase: 'decided', outcome: 'approved', by: decision.by, at: decision.at }
       : { phase: 'running', steps: runningSteps };
   }
+
   return { phase: 'decided', outcome: decision.outcome, by: decision.by, at: decision.at };
 }
 

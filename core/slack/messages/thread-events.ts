@@ -83,7 +83,8 @@ export function formatEvent(
     case 'step-noted':
       // The pause that follows has the same text.
       if (event.data.note.kind === 'partner-awaited' && event.data.note.isQuestion) return undefined;
-      // A change that was reverted outside Muster gets a separate notice, and the pace of checks is no news.
+      // A change that was reverted outside Muster gets a separate notice, and `main-entrance-checked` only sets how
+      // often `verify` checks.
       return isRepeatedNote(event, operation) || ['set-back', 'main-entrance-checked'].includes(event.data.note.kind)
         ? undefined
         : `${NOTE_KINDS_NEEDING_ACTION.includes(event.data.note.kind) ? formatMentionsIfEnded(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
@@ -241,7 +242,7 @@ const hasMusterStoppedHome = ({ home, plan, steps }: Operation, asOf: string): b
   );
 
 /**
- * Returns what changed at home, and what that means for people. It goes by the events before this one, so that the line
+ * Returns what changed at home, and what that means for people. It uses the events before this one, so that the line
  * is the same whenever it is posted.
  */
 function formatHomeChange(
@@ -252,6 +253,7 @@ function formatHomeChange(
   const earlierEvents = events.filter((event) => event.seq < seq);
   const earlierState = foldOperation(operation.id, earlierEvents, [], []) ?? operation;
   const { facts, home, noReturn, notes, plan, steps } = earlierState;
+
   // Without a database, the point of no return is recorded only in the `abort#` stream.
   const isPastNoReturn =
     noReturn !== undefined ||
@@ -259,10 +261,12 @@ function formatHomeChange(
     // Also count an irreversible call that AWS later refused or abandoned, which `standingNoReturns` omits.
     (operation.noReturn !== undefined &&
       [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true)));
+
   const wasHealthy = (home.states.at(-1)?.state ?? facts.verdict) === 'healthy';
   const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
   const noReturnText = 'The move is past its point of no return';
+
   const trafficStep = steps.get('switch-traffic');
   const haveUsersMoved =
     (trafficStep?.status === 'done' && trafficStep.outcome !== 'skipped') || hasRoute53AcceptedChange({ notes });
@@ -270,6 +274,7 @@ function formatHomeChange(
     isRoute53InSourceRegion(plan) && !haveUsersMoved
       ? 'Unless a health check moves users, the move needs Route 53’s API there'
       : 'The move does not need it';
+
   switch (verdict) {
     case 'lost':
       return `*${plan.from} does not answer any more.* ${detail}. ${dependencyText}`;

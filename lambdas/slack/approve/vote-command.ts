@@ -27,6 +27,7 @@ export async function parseVoteCommand(
   const { command, spec } = parsed.value;
   const { vote: choice } = spec;
   if (choice === undefined || !('reason' in command)) return err(refuse('button-unknown'));
+
   const namedOperation = 'operation' in command ? command.operation : undefined;
   const namedApplication = 'running' in command ? command.running : undefined;
   const { user, channel, responseUrl } = payload;
@@ -36,6 +37,7 @@ export async function parseVoteCommand(
       ? ok({ actionId: choice, ids: { operation: target }, user, channel, responseUrl })
       : ok(toIncomingVote(payload, { operation: target, round: 0, choice, reason: command.reason }));
   }
+
   const idResult =
     namedOperation === undefined
       ? await resolveRunningOperationId(context, choice, namedApplication)
@@ -45,9 +47,11 @@ export async function parseVoteCommand(
   // People cannot vote on a self-test, so Muster tells them that it does not exist.
   const operation = findKindTraits(id)?.isInternal ? undefined : await loadOperation(context.ledger, id);
   if (operation === undefined) return err(refuse('unknown-operation', { word: id.slice(0, 60) }));
+
   const round = getCurrentRound(operation)?.round ?? 0;
   if (!needsConfirmationModal(choice))
     return ok(toIncomingVote(payload, { operation: id, round, choice, reason: command.reason }));
+
   const stepResult = isStepChoice(choice) ? chooseStep(operation, command.reason) : ok(undefined);
   if (!stepResult.ok) return stepResult;
   return ok({

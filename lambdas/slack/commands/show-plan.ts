@@ -32,11 +32,13 @@ export async function showPlan(
   const requester = requirePerson(request).id;
   const id = createOperationId(`${kind}-${application}`, Number(request.inbound.signed.timestamp), payload.triggerId);
   const refuseCommand = (refusal: Refusal): Promise<void> => showRefusal(context, request, refusal);
+
   const [firstRecord] = await ledger.read(ledger.op(id));
   if (firstRecord !== undefined) {
     if (isSameCommand(firstRecord, viewId)) return;
     return refuseCommand(refuse('not-started', { why: 'another command of this minute has the same id', application }));
   }
+
   const planResult = await planOperation(context, {
     id,
     kind,
@@ -51,9 +53,11 @@ export async function showPlan(
       ? showJoin(context, request, [holder])
       : refuseCommand(planResult.failure);
   }
+
   const notOpenedRefusal = refuse('dialog-not-opened', getRepeatCommandParts(planResult.value.draft.choices[0].plan));
   if (viewId === undefined) return refuseCommand(notOpenedRefusal);
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
+
   const tryShowDraft = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
     const [now, isTerminal] = [new Date().toISOString(), context.terminal !== undefined];
@@ -62,6 +66,7 @@ export async function showPlan(
   };
   if (!(await tryShowDraft()))
     return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
+
   // Update the dialog only if the plan changes, because the requester may be reading or typing.
   const refusal = await planResult.value.recheck(tryShowDraft);
   if (refusal !== undefined) await refuseCommand(refusal);

@@ -32,6 +32,7 @@ export async function submitPlan(
     blockId === undefined
       ? toFinalError(context, 'region' in values ? 'region' : 'reason', refusal)
       : toFieldError(blockId, refusal);
+
   const roleResult = checkRole(context.config, 'listed', findIdentity(context.config, user));
   if (!roleResult.ok) return reject(roleResult.failure);
   const [operation, personResult, groupRefusal] = await Promise.all([
@@ -45,6 +46,7 @@ export async function submitPlan(
     const why = 'its plan is not in the ledger';
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
   }
+
   const { region = '', reason = '' } = values;
   const [methodBlockId, lockOverride] = [getMethodBlockId(operation.request.revision), parseLockOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
@@ -56,6 +58,7 @@ export async function submitPlan(
     choice: values[methodBlockId],
     override: lockOverride,
   };
+
   // People outside the Slack group may request a move, but others must approve it.
   const result = await requestOperation(
     context,
@@ -64,9 +67,11 @@ export async function submitPlan(
     now_ms,
   );
   if (result.kind === 'started') return null;
+
   // If another request came first, show that request instead of this one's refusal.
   const join = await findJoin(context, [operation], { user, values }, loadGroupConfirmation);
   if (join !== undefined) return { response_action: 'update', view: await loadJoinView(context, join) };
+
   if (result.kind === 'refused') {
     const blockIdByField = {
       region: 'region',
@@ -76,6 +81,7 @@ export async function submitPlan(
     };
     return reject(result.refusal, result.field && blockIdByField[result.field]);
   }
+
   const [now, isTerminal] = [new Date(now_ms).toISOString(), context.terminal !== undefined];
   const view = renderDraftModal(operation, context.config, now, reason, result.locks, isTerminal);
   return { response_action: 'update', view };

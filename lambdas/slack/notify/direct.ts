@@ -65,12 +65,14 @@ export async function askApproversByDirectMessage(
   const { ledger, slack, config } = deps;
   const stream = ledger.view(operation.id);
   const lastRequest = findLastDirectRequest(await ledger.read(stream));
+
   const round = getCurrentRound(operation);
   // The message has the buttons of one decision: of an open round, or else of the first pause.
   const pausedAt = round?.decision === undefined ? undefined : listPausedSteps(operation)[0]?.pause?.at;
   const isDecisionOpen =
     round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
   const wereApproversAsked = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
+
   if (!wereApproversAsked && lastRequest !== undefined && lastRequest.copies.length > 0) {
     const updates = lastRequest.copies.map((copy) => slack.updateMessage(copy, { text: message.text, blocks: [] }));
     throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(updates));
@@ -80,12 +82,14 @@ export async function askApproversByDirectMessage(
       data: { ...lastRequest, copies: [] },
     }));
   }
+
   if (isDecisionOpen && !wereApproversAsked) {
     const candidates =
       pausedAt === undefined
         ? listPendingApprovers(operation, config, round)
         : listEligibleApprovers(config, operation);
     const approvers = candidates.filter(({ id }) => id !== operation.request.requester);
+
     const dedupeKey = `${operation.id}/round/${round.round}${pausedAt ?? ''}`;
     const recipients = await dropGuests(
       slack,
@@ -95,6 +99,7 @@ export async function askApproversByDirectMessage(
       recipients.map((slackUserId) => slack.postMessage(slackUserId, message, { dedupeKey })),
     );
     throwIfRetryable('ask every approver directly', postResults);
+
     const messageRefs = postResults.flatMap((result) => (result.ok ? [result.value] : []));
     if (messageRefs.length < postResults.length)
       logError('not every approver was asked directly', { operation: operation.id });

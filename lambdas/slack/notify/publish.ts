@@ -145,6 +145,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const previousState = deps.publishedCache.get(id) ?? { opSeq: 0, voteSeq: 0 };
   // Record the time before calling Slack, because a failed call also counts towards the rate limit.
   deps.publishedCache.set(id, { ...previousState, publishedAt_ms: deps.getNow_ms() });
+
   const now = new Date(deps.getNow_ms()).toISOString();
   let rootContent = renderRoot(deps, snapshot.operation, now);
   const isOutsideChannel = (messageRef: MessageRef | undefined): boolean =>
@@ -155,6 +156,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
       ? postRoot(deps, id, message, undefined)
       : updateRoot(deps, id, message, messageRef);
   };
+
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isQuestionInThread(snapshot);
   let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootContent) : rootContent, snapshot.rootMessage);
@@ -162,6 +164,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   // `thread-told`, which the self-test's last step waits for.
   if (KIND_TRAITS[snapshot.operation.plan.kind].isInternal && snapshot.rootMessage === undefined)
     root = await postOrUpdateRoot(rootContent, root);
+
   const reply = renderNotificationReply(snapshot.operation, deps.config, now);
   const notification = { message: isNewQuestion ? withoutButtons(reply) : reply, phase };
   let latestSnapshot = snapshot;
@@ -188,9 +191,11 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
       root = await postOrUpdateRoot(rootContent, root);
     }
   }
+
   await updateQuestions(deps, latestSnapshot, 'approval');
   if (isOutsideChannel(root)) await askApproversByDirectMessage(deps, snapshot.operation, rootContent);
   if (hasReport(snapshot.operation)) await deps.featureHooks.postReport(deps, snapshot, root);
+
   const publishedState = {
     opSeq: getLastSeq(snapshot.operationRecords),
     voteSeq: getLastSeq(snapshot.voteRecords),

@@ -50,6 +50,7 @@ export async function updateThread(
     votes: toEvents(snapshot.voteRecords),
     headMac: snapshot.operationRecords.at(-1)?.mac ?? '',
   };
+
   const getProgress = (): ThreadProgress => deps.publishedCache.get(operation.id)?.thread ?? {};
   const saveProgress = (progress: ThreadProgress): void => {
     const state = deps.publishedCache.get(operation.id) ?? {
@@ -59,14 +60,17 @@ export async function updateThread(
     };
     deps.publishedCache.set(operation.id, { ...state, thread: { ...state.thread, ...progress } });
   };
+
   let isFirstReply = true;
   const postReply = async (message: Message, options: PostOptions): Promise<MessageRef | undefined> => {
     if (!isFirstReply) await deps.sleep(POST_INTERVAL_MS);
     isFirstReply = false;
+
     const post = (content: Message): Promise<SlackResult<MessageRef>> =>
       deps.slack.postMessage(root.channel, content, { threadTs: root.ts, ...options });
     const result = await (message.blocks.length === 0 ? post(message) : sendWithSimplerFallback(message, post));
     if (result.ok) return result.value;
+
     const isChannelUnusable =
       root.channel === deps.config.slack.channel && findChannelProblem(result.failure) !== undefined;
     if (result.failure.kind !== 'rejected' || isChannelUnusable)
@@ -75,6 +79,7 @@ export async function updateThread(
     logError(`the thread of ${operation.id} lacks a message: ${result.failure.code} ${result.failure.why}`);
     return undefined;
   };
+
   const postBatch = async ({ texts, cursor }: ThreadBatch): Promise<void> => {
     for (const [index, text] of texts.entries()) {
       saveProgress({ pendingBatch: { texts: texts.slice(index), cursor } });
@@ -87,6 +92,7 @@ export async function updateThread(
     if (notification !== undefined && notification.seq <= cursor.opSeq) await postNotification(notification);
     saveProgress({ pendingBatch: undefined, cursor });
   };
+
   const postNotification = async ({
     seq,
     shouldNotify: isBroadcast,
@@ -117,6 +123,7 @@ export async function updateThread(
   });
   // Post a question before the progress lines, because it is urgent. The final result is posted after them.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
+
   const notices = listChannelNotices(operation, history.events, snapshot.cursor.opSeq, deps.config);
   for (const { seq, message, proposesFailback } of notices) {
     const { noticeSeqs = [] } = getProgress();
@@ -125,9 +132,11 @@ export async function updateThread(
     await postReply(message, { isBroadcast: true, dedupeKey: `${root.ts}/notice/${seq}` });
     saveProgress({ noticeSeqs: [...noticeSeqs, seq] });
   }
+
   const { pendingBatch } = getProgress();
   if (pendingBatch !== undefined) await postBatch(pendingBatch);
   let postedCursor = pendingBatch?.cursor ?? snapshot.cursor;
+
   // Post events after the operation's end, which the reconciler adds, as a separate batch. Slack may already have the
   // lines up to the end without a ledger record. A batch's dedupe key depends on its last event, so a longer batch
   // would post those lines twice.
@@ -137,8 +146,10 @@ export async function updateThread(
     await postBatch({ texts: packThreadLines(updateUntilEnd.lines, operation), cursor: updateUntilEnd.cursor });
     postedCursor = updateUntilEnd.cursor;
   }
+
   const remainingLines = buildThreadUpdate(operation, history, postedCursor, deps.config).lines;
   await postBatch({ texts: packThreadLines(remainingLines, operation), cursor: finalCursor });
+
   await deps.ledger.append(deps.ledger.view(operation.id), (records) => {
     const recordedCursor = findThreadCursor(records);
     return recordedCursor.opSeq >= finalCursor.opSeq && recordedCursor.voteSeq >= finalCursor.voteSeq
