@@ -18,32 +18,7 @@ const MAX_ITERATOR_AGE_MS = 5 * 60_000;
 
 /** Creates the alarms that report a broken Muster before a team needs it. */
 export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQueue }: OperationalAlarmProps): void {
-  // Steps get no error alarm: the state machine retries a failed step, and then asks the approvers what to do.
-  for (const { name } of MAIN_FUNCTIONS.filter((spec) => !spec.name.startsWith('step-'))) {
-    alarms.add({
-      kind: 'errors',
-      subject: name,
-      description: `${name} failed.`,
-      metric: createLambdaMetric(deployment, name, 'Errors'),
-      threshold: 1,
-    });
-  }
-
-  for (const { name, reservedConcurrency } of MAIN_FUNCTIONS.filter((spec) =>
-    THROTTLE_ALARM_FUNCTIONS.includes(spec.name),
-  )) {
-    const why =
-      reservedConcurrency === undefined || !deployment.scopedConfig.deployment.reserveConcurrency
-        ? "the account's concurrency is used up"
-        : `more than the ${reservedConcurrency} requests that it may answer at once, as in a flood`;
-    alarms.add({
-      kind: 'throttles',
-      subject: name,
-      description: `${name} was throttled: ${why}.`,
-      metric: createLambdaMetric(deployment, name, 'Throttles'),
-      threshold: 1,
-    });
-  }
+  addFunctionAlarms(alarms, deployment);
 
   alarms.add({
     kind: 'dropped',
@@ -119,3 +94,32 @@ export const createMusterMetric = (deployment: DeploymentTarget, metricName: str
     statistic: 'Sum',
     period,
   });
+
+function addFunctionAlarms(alarms: Alarms, deployment: DeploymentTarget): void {
+  // Steps get no error alarm: the state machine retries a failed step, and then asks the approvers what to do.
+  for (const { name } of MAIN_FUNCTIONS.filter((spec) => !spec.name.startsWith('step-'))) {
+    alarms.add({
+      kind: 'errors',
+      subject: name,
+      description: `${name} failed.`,
+      metric: createLambdaMetric(deployment, name, 'Errors'),
+      threshold: 1,
+    });
+  }
+
+  for (const { name, reservedConcurrency } of MAIN_FUNCTIONS.filter((spec) =>
+    THROTTLE_ALARM_FUNCTIONS.includes(spec.name),
+  )) {
+    const why =
+      reservedConcurrency === undefined || !deployment.scopedConfig.deployment.reserveConcurrency
+        ? "the account's concurrency is used up"
+        : `more than the ${reservedConcurrency} requests that it may answer at once, as in a flood`;
+    alarms.add({
+      kind: 'throttles',
+      subject: name,
+      description: `${name} was throttled: ${why}.`,
+      metric: createLambdaMetric(deployment, name, 'Throttles'),
+      threshold: 1,
+    });
+  }
+}

@@ -38,10 +38,6 @@ export function listToDos(
   now: string,
   maxCount = 2,
 ): readonly ToDo[] {
-  const { plan, rollback } = operation;
-  const failedRollbacks = rollback?.left.filter(needsRepairByHand) ?? [];
-  const reportToDos = listOpenReportToDos(operation);
-
   const followUps = listFollowUps(
     [operation],
     [],
@@ -63,6 +59,7 @@ export function listToDos(
         followUp,
       }));
 
+  const { plan } = operation;
   const toDos = [
     ...listSkippedTrafficToDos(operation),
     ...(wasStopRequested(operation) && !mayHaveMovedApplication(operation)
@@ -77,26 +74,10 @@ export function listToDos(
           ),
         ]
       : []),
-    ...failedRollbacks
-      .slice(0, maxCount)
-      .map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 160))
-      .map((text) => createToDo(`*Restore this yourself:* ${text}.`, `Restore by hand ${text}.`)),
-    ...(failedRollbacks.length > maxCount
-      ? [createToDo(`Restore ${failedRollbacks.length - maxCount} more resources. The thread names them.`)]
-      : []),
+    ...listRollbackToDos(operation, maxCount),
     ...listSkippedSyncToDos(operation),
     ...listDeletionToDos(operation),
-    ...reportToDos.slice(0, maxCount).map((note) => createReportToDo(note, operation)),
-    // Point to the ledger export, because the remaining notes are in the `operation-ended` event but not in the report
-    // document.
-    ...(reportToDos.length > maxCount
-      ? [
-          createToDo(
-            `Read ${reportToDos.length - maxCount} more under \`toDo\` in the output of \`npx --no-install muster ledger export --since ${at.slice(0, 10)}\`.`,
-            `Read ${reportToDos.length - maxCount} more in Details.`,
-          ),
-        ]
-      : []),
+    ...listReportToDos(operation, at, maxCount),
     ...listFollowUpToDos('code', 'backup', 'snapshot', 'pin'),
     ...listScaleInToDos(operation),
     ...listUserCheckToDos(operation),
@@ -110,6 +91,36 @@ export function listToDos(
       needsNoNextCommand(operation) ? noStandby : { ...noStandby, text: `${noStandby.text} ${advice}` },
     ];
   return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, { text: advice, items: [] }];
+}
+
+function listRollbackToDos({ rollback }: Operation, maxCount: number): readonly ToDo[] {
+  const failedRollbacks = rollback?.left.filter(needsRepairByHand) ?? [];
+  return [
+    ...failedRollbacks
+      .slice(0, maxCount)
+      .map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 160))
+      .map((text) => createToDo(`*Restore this yourself:* ${text}.`, `Restore by hand ${text}.`)),
+    ...(failedRollbacks.length > maxCount
+      ? [createToDo(`Restore ${failedRollbacks.length - maxCount} more resources. The thread names them.`)]
+      : []),
+  ];
+}
+
+function listReportToDos(operation: Operation, endedAt: string, maxCount: number): readonly ToDo[] {
+  const reportToDos = listOpenReportToDos(operation);
+  return [
+    ...reportToDos.slice(0, maxCount).map((note) => createReportToDo(note, operation)),
+    // Point to the ledger export, because the remaining notes are in the `operation-ended` event but not in the report
+    // document.
+    ...(reportToDos.length > maxCount
+      ? [
+          createToDo(
+            `Read ${reportToDos.length - maxCount} more under \`toDo\` in the output of \`npx --no-install muster ledger export --since ${endedAt.slice(0, 10)}\`.`,
+            `Read ${reportToDos.length - maxCount} more in Details.`,
+          ),
+        ]
+      : []),
+  ];
 }
 
 /**
