@@ -68,7 +68,7 @@ export function formatEvent(
         ? `${formatBold(`${quoteStepTitle(event.data.step, operation)}:`)} ${quoteText(formatActOfPlan(event.data.act, operation.plan), 300)}. *Point of no return*.`
         : `${quoteStepTitle(event.data.step, operation)}: ${quoteText(formatActOfPlan(event.data.act, operation.plan), 300)}`;
     case 'step-refused':
-      // The note before it has the line.
+      // The `call-given-up` note, which precedes this event, already has a line.
       if (event.data.isGivenUp) return undefined;
       if (event.data.called === false) {
         return `${formatBold(`${quoteStepTitle(event.data.step, operation)}: not called`)}, since an abort came first (${quoteText(formatActOfPlan(event.data.act, operation.plan), 200)})`;
