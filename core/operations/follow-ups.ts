@@ -136,30 +136,10 @@ export function listFollowUps(
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
-
-  const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
-  const unread = fenceHolder && findUnreadServices(fenceHolder);
-  const manualStops = fenceHolder === undefined ? [] : listManualStops(fenceHolder);
-  const app = fenceHolder && getApprovedApp(fenceHolder);
-  const isLeftToPeople = fenceHolder !== undefined && isStopLeftToPeople(fenceHolder) && !staysRunningWhenLeft(app);
-  const workers = app !== undefined && staysRunningWhenLeft(app) ? app.workers.map(({ name }) => name) : [];
   const says = (intentHolder && formatSkippedWork(intentHolder)) ?? '';
 
   const followUps: readonly FollowUp[] = [
-    ...listFollowUpIfOpen(
-      'fence',
-      fenceHolder,
-      (move) => isLeftToPeople || ((lacksConfirmedFence(move) || !mayMove(deployedApp)) && !hasNothingToFence(app)),
-    ).map((entry) => ({
-      ...entry,
-      ...(stoppedAt !== undefined && { stoppedAt }),
-      ...(unread !== undefined && { unread }),
-      ...(manualStops.length > 0 && { manualStops }),
-      countNouns: formatCountNouns(app),
-      ...(isLeftToPeople && { isLeftToPeople }),
-      ...(workers.length > 0 && { workers }),
-      ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
-    })),
+    ...listFenceFollowUps(fenceHolder, deployedApp),
     ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({
       ...entry,
       says,
@@ -187,6 +167,33 @@ export function listFollowUps(
   return followUps
     .filter(({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation))
     .map((followUp) => (deployedApp === undefined ? followUp : limitToRights(followUp, deployedApp)));
+}
+
+function listFenceFollowUps(
+  fenceHolder: Operation | undefined,
+  deployedApp: ApplicationConfig | undefined,
+): readonly FollowUp[] {
+  const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
+  const unread = fenceHolder && findUnreadServices(fenceHolder);
+  const manualStops = fenceHolder === undefined ? [] : listManualStops(fenceHolder);
+  const app = fenceHolder && getApprovedApp(fenceHolder);
+  const isLeftToPeople = fenceHolder !== undefined && isStopLeftToPeople(fenceHolder) && !staysRunningWhenLeft(app);
+  const workers = app !== undefined && staysRunningWhenLeft(app) ? app.workers.map(({ name }) => name) : [];
+
+  return listFollowUpIfOpen(
+    'fence',
+    fenceHolder,
+    (move) => isLeftToPeople || ((lacksConfirmedFence(move) || !mayMove(deployedApp)) && !hasNothingToFence(app)),
+  ).map((entry) => ({
+    ...entry,
+    ...(stoppedAt !== undefined && { stoppedAt }),
+    ...(unread !== undefined && { unread }),
+    ...(manualStops.length > 0 && { manualStops }),
+    countNouns: formatCountNouns(app),
+    ...(isLeftToPeople && { isLeftToPeople }),
+    ...(workers.length > 0 && { workers }),
+    ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
+  }));
 }
 
 const listFollowUpIfOpen = <Kind extends FollowUp['kind']>(

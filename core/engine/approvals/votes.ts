@@ -3,7 +3,7 @@ import { checkRole, findIdentity, formatNamesById, formatPeopleNames, type Ident
 import { type Refusal, refuse } from '../../base/refusals.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import { getRepeatCommandParts } from '../../plan/live-drill.ts';
-import { isApproval } from '../folds/rounds.ts';
+import { type ApprovalRound, isApproval } from '../folds/rounds.ts';
 import { findNoSkipReason, getRetryLabel } from '../folds/steps.ts';
 import { formatNoReturnCause } from '../format/acts.ts';
 import { getStepTitle } from '../format/text.ts';
@@ -161,7 +161,7 @@ function checkRoundVote(
   request: VoteRequest,
   now: string,
 ): Refusal | undefined {
-  const { config, rule, operation } = ballot;
+  const { config, operation } = ballot;
   const round = getCurrentRound(operation);
   if (round === undefined || request.round !== round.round) {
     const votedRound = operation.rounds.find((other) => other.round === request.round);
@@ -195,8 +195,19 @@ function checkRoundVote(
     const minutes = String(MAX_EXTENSIONS * EXTENSION_MINUTES);
     return refuse('extended-enough', { minutes, at: round.deadline, ...repeatCommand });
   }
-  if (!isApproval(request.choice)) return undefined;
 
+  return isApproval(request.choice) ? checkApproval(ballot, round, identity, request, now) : undefined;
+}
+
+/** Returns why this person cannot approve the open round, or undefined if they can. */
+function checkApproval(
+  ballot: VotingContext,
+  round: ApprovalRound,
+  identity: Identity,
+  request: VoteRequest,
+  now: string,
+): Refusal | undefined {
+  const { rule, operation } = ballot;
   const others = formatRemainingApprovers(ballot, round);
   // The nonce proves that the approval answers Muster's prompt for the current round.
   const isNonceOutdated = request.nonce !== round.nonce;
