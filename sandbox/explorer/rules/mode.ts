@@ -1,5 +1,7 @@
 import type { ChangeResourceRecordSetsRequest } from '@aws-sdk/client-route-53';
+import { SPARE_FLAG_KEY } from '../../../core/aws/flag-path.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { mayMove } from '../../../core/base/mode.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import { isMusters, named } from '../../rehearsal/invariants/rule.ts';
 import type { RunningApplication } from '../../world/applications.ts';
@@ -48,10 +50,14 @@ export function findWithholdingKey(call: FaultPoint, app: ApplicationConfig): st
   return mode === 'drill' && isForDrill(call, app) ? undefined : `mode: ${mode}`;
 }
 
-/** The explorer's other applications have their name in every resource but their health check. */
-function isAbout({ input }: FaultPoint, { name, config: { traffic } }: RunningApplication): boolean {
-  const isItsCheck = traffic.strategy === 'stop' && traffic.healthCheckId === input['HealthCheckId'];
-  return isItsCheck || JSON.stringify(input).includes(name);
+/** The explorer's other applications have their name in every resource but their health check and the spare flag. */
+function isAbout({ input }: FaultPoint, { name, config }: RunningApplication): boolean {
+  const { traffic } = config;
+  if (JSON.stringify(input).includes(name)) return true;
+  if (traffic.strategy !== 'stop') return false;
+
+  const isItsSpareFlag = mayMove(config) && input['Bucket'] === traffic.flag.bucket && input['Key'] === SPARE_FLAG_KEY;
+  return isItsSpareFlag || traffic.healthCheckId === input['HealthCheckId'];
 }
 
 /** Rules for withheld permissions. The simulator enforces no IAM policy, so they test Muster's own refusals. */
