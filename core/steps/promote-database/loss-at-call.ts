@@ -3,8 +3,9 @@ import type { Observed } from '../../base/observed.ts';
 import { getPlanWithArmedLossLimit, isApprovedByMuster } from '../../engine/approvals/armed.ts';
 import { findHomeLostAgainAt } from '../../engine/brief-return.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
+import type { StepState } from '../../engine/folds/steps.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { hasOnlyFailedCalls } from '../../engine/runner/stall.ts';
+import { hasOnlyFailedCalls, hasWriterMoveBegun } from '../../engine/runner/stall.ts';
 import { findExcessLoss } from '../../plan/approval.ts';
 import { addSeconds, getLatestReplicatedUntil } from '../../plan/loss.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
@@ -29,26 +30,27 @@ export function isHomeUnstopped(operation: Operation): boolean {
  * the fence that the reconciler keeps, which begins only with that call.
  */
 function mayHomeHaveWrittenBeforeCall(operation: Operation): boolean {
-  const { facts, noReturn, notes, plan, users } = operation;
+  const { facts, noReturn, plan, steps } = operation;
   if (!plan.forced || noReturn !== undefined) return false;
 
-  const wasResumed = notes.some(({ note }) => note.kind === 'pause-ended');
-  if (facts.verdict === 'lost')
-    return wasResumed && users.some((seen) => seen.at > facts.observedAt && canWriteIn(seen, plan.from));
-
   const verdict = getLatestFenceVerdict(operation);
-  if (verdict === undefined || !isFenceConfirmed(verdict.fence)) return facts.unfenced_s !== undefined || wasResumed;
-  return operation.steps.get('fence')?.unblockedAt !== undefined;
+  if (verdict !== undefined && isFenceConfirmed(verdict.fence)) return wasResumed(steps.get('fence'));
+  return facts.unfenced_s !== undefined || [...steps.values()].some(wasResumed);
 }
+
+/** Returns whether a step went on after a pause, by itself or because a person answered. */
+const wasResumed = (state: StepState | undefined): boolean =>
+  state !== undefined && (state.unblockedAt !== undefined || state.retryCount > 0);
 
 export const canWriteIn = ({ canWrite, regions }: UsersObserved, region: string): boolean =>
   (canWrite === 'all' || canWrite === 'some') && regions.includes(region);
 
-/** Returns why another try could lose more than was approved, because a lost home has been back since the plan. */
+/** Returns why a call could lose more than was approved, because a lost home has been back since the plan. */
 function findExcessLossAfterReturn(operation: Operation, lag: Observed<LagPoint>, at: string): string | undefined {
   const { facts, home, users } = operation;
   const plan = getPlanWithArmedLossLimit(operation);
-  const isArmed = isApprovedByMuster(operation);
+  // Muster's own approval outlasts a return of home only during a failing call.
+  const isArmed = isApprovedByMuster(operation) && hasOnlyFailedCalls(operation);
   const servedAt = users.findLast((seen) => canWriteIn(seen, plan.from))?.at ?? '';
   // Under its own approval, Muster assumes that a home that answered has also taken writes.
   if (servedAt <= facts.observedAt && !(isArmed && home.answeredAt !== undefined)) return undefined;
@@ -66,8 +68,10 @@ function findExcessLossAfterReturn(operation: Operation, lag: Observed<LagPoint>
 
 /** Returns why a call at this time could lose more than was approved, because home has gone on writing. Pure. */
 export function findExcessLossAtCall(operation: Operation, lag: Observed<LagPoint>, at: string): string | undefined {
-  if (operation.facts.verdict === 'lost' && hasOnlyFailedCalls(operation))
-    return findExcessLossAfterReturn(operation, lag, at);
+  if (operation.facts.verdict === 'lost') {
+    const isUnderWay = operation.noReturn !== undefined && hasWriterMoveBegun(operation);
+    return isUnderWay ? undefined : findExcessLossAfterReturn(operation, lag, at);
+  }
 
   return isHomeUnstopped(operation) || mayHomeHaveWrittenBeforeCall(operation)
     ? findExcessLoss(operation.plan, operation.facts, { at, lag, home: 'answered' })

@@ -20,7 +20,16 @@ import {
 import { fakeAws } from '../../aws.ts';
 import { actsIn, changesOf, ended } from '../fixture.ts';
 import { accepted, before, cluster, healthy, lost } from '../promotion.ts';
-import { called, createContext, type History, lifted, noted, type Planned, SHOP } from '../promotion-events.ts';
+import {
+  called,
+  createContext,
+  type History,
+  lifted,
+  noted,
+  type Planned,
+  refused,
+  SHOP,
+} from '../promotion-events.ts';
 
 const FENCED = ended('fence', 110, 'done', { fence: 'fenced' });
 
@@ -46,11 +55,13 @@ test('a late failover needs a new approval if a home that still writes would los
   ]);
 });
 
-describe('the first forced call checks the approved loss again', () => {
+describe('a delayed forced call checks the approved loss again', () => {
   const by = 'muster';
   const unfenced = ended('fence', 110, 'unconfirmed', { fence: 'unknown' });
   const resumed = noted({ kind: 'pause-ended' }, 1_490);
   const fenceResumed = timed({ type: 'step-noted', by, data: { step: 'fence', note: { kind: 'pause-ended' } } }, 100);
+  const retried = (step: 'fence' | 'promote-database', at_s: number) =>
+    timed({ type: 'step-resumed', by, data: { step, choice: 'retry', by: 'bo' } }, at_s);
   const data = { at: later(900), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
   const served = timed({ type: 'users-observed', by, data }, 900);
 
@@ -59,6 +70,11 @@ describe('the first forced call checks the approved loss again', () => {
     ['after a pause with home unfenced', 'impaired', {}, [unfenced, resumed], true],
     ['after a pause of the fence', 'impaired', {}, [fenceResumed, FENCED], true],
     ['after a pause in which a lost home served', 'lost', {}, [unfenced, served, resumed], true],
+    ['after Retry with home unfenced', 'impaired', {}, [unfenced, retried('promote-database', 1_490)], true],
+    ['after Retry of the fence', 'impaired', {}, [retried('fence', 100), FENCED], true],
+    ['after Retry, if a lost home served', 'lost', {}, [unfenced, served, retried('promote-database', 1_490)], true],
+    ['after a try without a recorded answer', 'lost', {}, [unfenced, called(FAILOVER, 120), served, resumed], true],
+    ['after a refused try', 'lost', {}, [unfenced, called(FAILOVER, 120), refused(FAILOVER, 121), served], true],
     ['but not after a pause with home fenced', 'impaired', {}, [FENCED, resumed], false],
     ['but not after a pause with home lost', 'lost', {}, [unfenced, resumed], false],
   ] as const)('%s', (_, verdict, more, events, asksAgain) => {
