@@ -176,6 +176,8 @@ export interface EventData {
     readonly failedRead?: FailedRead;
     /** True if `says` is the error of a change that the step keeps trying. */
     readonly isChangeFailing?: true;
+    /** True if that error is a refusal, so that the try had no effect. Absent before ledger version 11. */
+    readonly isRefused?: true;
   };
   /** A step's note. `refused` names a call that AWS rejected without effect, and that the step will retry. */
   'step-noted': { readonly step: StepId; readonly note: Note; readonly refused?: Act };

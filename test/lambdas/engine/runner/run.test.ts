@@ -3,8 +3,9 @@ import { createTerms, type Terms } from '../../../../core/engine/approvals/terms
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import type { Decision, Step, StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
-import { config, digest, later, opening, planned, shop, termsWith, timed, vote } from '../../../core/fixture.ts';
+import { config, digest, ID, later, opening, planned, shop, termsWith, timed, vote } from '../../../core/fixture.ts';
 import { ended } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
 import { began, changes, clearPerformed, failing, from, performed, run, step, tried } from './one-change.ts';
@@ -183,6 +184,16 @@ test('repeated rejections of a retried call are recorded only once', async () =>
   expect(outcome()).toMatchObject({ refused: FAILOVER });
   await run(again, world);
   expect(told()).toEqual(['step-acting', 'step-noted']);
+});
+
+test('a call that AWS only refuses still counts as refused after its progress is reported', async () => {
+  const { world, told } = ledgerWith([began], 101);
+  await run(again, world);
+  await run(again, { ...world, getNow_ms: () => Date.parse(later(200)) });
+
+  const state = (await requireOperation(world, ID)).steps.get('scale-out');
+  expect(told()).toEqual(['step-acting', 'step-noted', 'step-looked']);
+  expect([state?.acts[0]?.refusedAt, state?.failedChange]).toEqual([later(101), undefined]);
 });
 
 test('a call’s rejection is recorded again after a new approval', async () => {
