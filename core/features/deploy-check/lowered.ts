@@ -61,7 +61,7 @@ function findLastingWork(operation: Operation, newestFirst: readonly Operation[]
       : {
           state: 'has a fenced standby',
           duty,
-          advice: `Replace its database first (/dr reprotect ${application} says how)`,
+          advice: `Replace its database in ${plan.from} first (/dr reprotect ${application} says how)`,
         };
   }
   if (operation === findIntentHolder(newestFirst) && hasLeftUsersAway(operation))
