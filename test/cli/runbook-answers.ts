@@ -70,7 +70,12 @@ export function play(script: string, args: readonly string[], typed: string, ans
   }
   // The answer `missing` names a program that the script does not find, although this machine may have it.
   put('hide', `command() { [ "$*" != '-v ${answers['missing']}' ] && builtin command "$@"; }`);
-  const env = { PATH: `${bin}:${process.env['PATH']}`, ...(answers['missing'] && { BASH_ENV: join(bin, 'hide') }) };
+  // Without SHLVL, bash reads ~/.bashrc, which may put the real `aws` first.
+  const env = {
+    PATH: `${bin}:${process.env['PATH']}`,
+    SHLVL: '1',
+    ...(answers['missing'] && { BASH_ENV: join(bin, 'hide') }),
+  };
   const { status, stdout, stderr } = spawnSync(
     'bash',
     ['-c', 'echo $$ >pid; exec bash "$@"', 'bash', script, ...args],
@@ -88,6 +93,12 @@ export function play(script: string, args: readonly string[], typed: string, ans
     return operation === '' || /^(describe|get|list)-/.test(operation) ? [] : [`${operation} ${region}`];
   });
   return { code: status, said: `${stdout}${stderr}`, changes, calls };
+}
+
+/** Like `play`, but both clusters are called shop-db, in the configuration and in every answer. */
+export function playWithSameNames(script: string, args: readonly string[], typed: string, answers: Answers): Played {
+  const rename = <T>(value: T): T => JSON.parse(JSON.stringify(value).replace(/shop-us(e1|w2)/g, 'shop-db'));
+  return play(script, args, typed, rename({ ...WELL, ...answers }), rename(shop));
 }
 
 const AWS = `while [[ $1 == --* ]]; do shift 2; done

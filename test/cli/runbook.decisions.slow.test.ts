@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
-import { type Answers, config, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
+import { type Answers, config, HOME, play, playWithSameNames, SILENT, STANDBY, shop } from './runbook-answers.ts';
 
 describe('promote-dr.sh', () => {
   const lost = { 'describe-db-clusters.us-east-1': SILENT, 'describe-services.us-east-1': SILENT };
@@ -122,6 +122,22 @@ describe('promote-dr.sh', () => {
     const { said, changes } = play('promote-dr.sh', ['detach'], 'us-west-2', {}, app);
     expect(said).toContain('TWO REGIONS MAY WRITE');
     expect(changes).not.toContain('remove-from-global-cluster us-west-2');
+  });
+
+  test('with equal names, promote-dr.sh detaches the standby’s cluster, unless that is the writer', () => {
+    const run = (writer: string) =>
+      playWithSameNames('promote-dr.sh', ['detach'], 'us-west-2\nus-west-2', {
+        ...lost,
+        'describe-global-clusters': `available\tNone\t${writer}\t${STANDBY}\tconnected`,
+      });
+
+    expect(run(HOME).calls.match(/remove-from-global-cluster .*/g)).toEqual([
+      expect.stringMatching(/--region us-west-2 .*identifier arn:aws:rds:us-west-2:\d+:cluster:shop-db /),
+    ]);
+
+    const { said, calls } = run(STANDBY);
+    expect(said).toContain('only what remains is done');
+    expect(calls).not.toContain('remove-from-global-cluster');
   });
 
   test('promote-dr.sh skips the database call if the writer has already moved', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig, TrafficConfig } from '../../core/base/config/schema.ts';
-import { type Answers, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
+import { type Answers, HOME, play, playWithSameNames, SILENT, STANDBY, shop } from './runbook-answers.ts';
 
 describe('force-home.sh', () => {
   const global = (writer: string, sync = 'connected', rest = 'None\t2') =>
@@ -30,6 +30,19 @@ describe('force-home.sh', () => {
     expect(changes.filter((change) => !change.endsWith('us-east-1'))).toEqual([]);
     expect(calls).toContain('sts get-caller-identity us-east-1');
     expect(calls).toContain('--disabled --no-inverted');
+  });
+
+  test('with equal names, force-home.sh fails over to home’s cluster, unless that is the writer', () => {
+    const run = (writer: string) =>
+      playWithSameNames('force-home.sh', [], 'us-east-1', { ...lost, 'describe-global-clusters': global(writer) });
+
+    expect(run(STANDBY).calls.match(/failover-global-cluster .*/g)).toEqual([
+      expect.stringMatching(/--region us-east-1 .*identifier arn:aws:rds:us-east-1:\d+:cluster:shop-db /),
+    ]);
+
+    const { said, calls } = run(HOME);
+    expect(said).toContain('shop-db names itself as the writer');
+    expect(calls).not.toContain('failover-global-cluster');
   });
 
   test.each<[string, Answers, string]>([

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { runbookCommand } from '../../cli/runbook.ts';
+import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { config as example, shop } from './runbook-answers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-runbook-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -36,4 +38,15 @@ test('the runbook escapes markup in the title of a custom step', async () => {
   expect(await runbookCommand(['blog', '--config', config, '--out', folder])).toBe(0);
   said.mockRestore();
   expect(readFileSync(join(folder, 'blog/runbook.md'), 'utf8')).toContain('\\<b\\>x\\</b\\> \\`y\\` \\*z\\***');
+});
+
+test.each([
+  ['us-east-1', 'us-west-2'],
+  ['us-west-2', 'us-east-1'],
+])('the runbook says to delete a stale cluster in the RDS console of its home, %s', (home, standby) => {
+  const files = renderRunbook({ ...example, applications: { shop: { ...shop, home, standby } } }, 'shop');
+
+  expect(files.find(({ name }) => name === 'runbook.md')?.text).toContain(
+    `delete it in the RDS console of ${home}, never of ${standby}:`,
+  );
 });

@@ -108,3 +108,20 @@ test.each([
   } as Plan;
   expect(getTypedConfirmation(chosen)).toMatchObject({ expectedText });
 });
+
+test.each([
+  ['cluster', 'cluster', 'us-east-1', 'us-west-2'],
+  ['instance', 'db', 'us-west-2', 'us-east-1'],
+])('the typed field of a deletion names the region of the %s', (noun, arnType, to, from) => {
+  const { plan } = planned('healthy');
+  const targetArn = `arn:aws:rds:${to}:111122223333:${arnType}:shop-db`;
+  const confirm = (rebuild: object) =>
+    getTypedConfirmation({ ...plan, from, to, database: { ...plan.database, targetArn, rebuild } } as Plan);
+
+  expect(confirm({ deletion: {} })).toEqual({
+    field: 'cluster',
+    label: `the name of the ${noun} that is deleted in ${to}`,
+    expectedText: 'shop-db',
+  });
+  expect(confirm({})).toBeUndefined();
+});

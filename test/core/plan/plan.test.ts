@@ -248,6 +248,18 @@ describe('a database move that began before the request', () => {
     expect(planPromote('shop', shop(), topology('impaired', leaving)).ok).toBe(false);
     expect(planned('lost', { topology: leaving }).plan.database.method).toBe('adopt');
   });
+  test.each([
+    [HOME, 'failover'],
+    [STANDBY, 'adopt'],
+  ])('with equal names and home lost, a running switchover to %s leads to the method %s', (region, method) => {
+    const rename = <T>(value: T): T => JSON.parse(JSON.stringify(value).replace(/shop-us(e1|w2)/g, 'shop-db'));
+    const toArn = `arn:aws:rds:${region}:111122223333:cluster:shop-db`;
+    const switching = seeing({ failover: { status: 'switching-over', toArn, dataLossAllowed: false } });
+
+    expect(planPromote('shop', rename(shop()), rename(topology('lost', switching)))).toMatchObject({
+      value: { plan: { database: { method, targetArn: rename(STANDBY_CLUSTER) } } },
+    });
+  });
   test('plans a new failover when AWS is cancelling the previous move', () => {
     const cancelling = seeing({ failover: { status: 'cancelling', toArn: STANDBY_CLUSTER } });
     expect(planned('lost', { topology: cancelling }).plan.database.method).toBe('failover');

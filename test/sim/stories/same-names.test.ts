@@ -9,6 +9,7 @@ import { type Story, tellStory } from './story.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
 const AURORA = withSameNames(buildShape(['aurora-cluster', 'ecs', 'record']));
+const REPLICA = withSameNames(buildShape(['replica', 'ecs', 'record']));
 /** Different versions make Muster detach the standby, which leaves home stale. */
 const DETACHES = { changes: { standbyVersion: '16.8' } };
 
@@ -48,9 +49,11 @@ test('with equal names, a failback deletes only home’s cluster, and names its 
 });
 
 test.each([
-  ['failback', HOME],
-  ['promote', STANDBY],
-])('in a dispute between equal names, a %s keeps the database in %s', async (command, region) => {
+  ['failback', 'cluster', HOME, AURORA, DETACHES],
+  ['promote', 'cluster', STANDBY, AURORA, DETACHES],
+  ['failback', 'instance', HOME, REPLICA, {}],
+  ['promote', 'instance', STANDBY, REPLICA, {}],
+])('in a dispute between equal names, a %s keeps the %s in %s', async (command, _, region, shape, options) => {
   const tell = async (story: Story): Promise<void> => {
     await partDatabases(story);
     await expectSuccess(story, 'unfence shop');
@@ -67,7 +70,7 @@ test.each([
     await story.people.attend('approve', 30);
     expect(story.readUsers()).toEqual([`${region} ok>${region}`]);
   };
-  expect(await tellStory(AURORA, tell, DETACHES)).toEqual([]);
+  expect(await tellStory(shape, tell, options)).toEqual([]);
 });
 
 test('if AWS refuses the name in a rebuild, the advice of the pause leads to a new secondary', async () => {

@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
+import { HealthObserver } from '../../../../lambdas/plan/health-observer.ts';
 import { preflight } from '../../../../lambdas/steps/preflight/step.ts';
-import { members, planned, STANDBY_CLUSTER, timed } from '../../../core/fixture.ts';
+import { members, planned, STANDBY_CLUSTER, shop, timed } from '../../../core/fixture.ts';
 import { type Answer, fakeAws, silence } from '../../aws.ts';
 import { played } from '../../played.ts';
 import { connect, net } from '../../web.ts';
@@ -116,4 +118,30 @@ describe('preflight, after the approval', () => {
     const why = expect.stringMatching(/81 s.*60 s/);
     expect((await go(answering, {}, 70)).decision).toEqual({ do: 'wait', isUnobserved: true, why });
   });
+});
+
+test.each<[string, 'failing' | 'silent', Partial<ApplicationConfig>, boolean]>([
+  ['home fails', 'failing', {}, true],
+  ['home is silent', 'silent', {}, false],
+  ['the key is false', 'failing', { verify: { ...shop().verify, needsWriter: false } }, false],
+  ['there is no database', 'failing', { database: { kind: 'none' } }, false],
+])('a failback suggests verify.needsWriter only if that can help: %s', async (_, result, change, isSuggested) => {
+  vi.spyOn(HealthObserver.prototype, 'probeHome').mockResolvedValue({
+    part: 'frontDoor',
+    what: 'application',
+    result,
+    detail: 'no page',
+  });
+  const base = looking('preflight', 200).context;
+  const context: typeof base = {
+    ...base,
+    configuredApp: { ...base.app, ...change },
+    operation: { ...base.operation, plan: { ...base.operation.plan, kind: 'failback' } },
+    elapsed_s: 120,
+  };
+
+  const decision = preflight.decide(await preflight.observe(context), context);
+
+  expect(decision).toMatchObject({ do: 'pause', why: expect.stringContaining('does not serve in us-east-1') });
+  expect(JSON.stringify(decision).includes('abort, and deploy verify.needsWriter: true')).toBe(isSuggested);
 });
