@@ -10,6 +10,7 @@ import { findExcessLoss } from '../../plan/approval.ts';
 import { addSeconds, getLatestReplicatedUntil } from '../../plan/loss.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import {
+  findFencedTimeBeforeUnreachable,
   findUnreadServices,
   getLatestFenceVerdict,
   isStopLeftToPeople,
@@ -25,16 +26,20 @@ export function isHomeUnstopped(operation: Operation): boolean {
     : lacksConfirmedFence(operation) || isStopLeftToPeople(operation);
 }
 
+const wasCallTried = ({ steps }: Operation): boolean =>
+  steps.get('promote-database')?.acts.some(({ act }) => act.kind === 'move-writer') === true;
+
 /**
- * Returns whether home may have taken writes that no check has counted, before the first call. `isHomeUnstopped` asks for
- * the fence that the reconciler keeps, which begins only with that call.
+ * Returns whether a home that was alive at planning may have taken writes that no check has counted. `isHomeUnstopped`
+ * asks for the fence that the reconciler keeps, which begins only with the first try.
  */
 function mayHomeHaveWrittenBeforeCall(operation: Operation): boolean {
-  const { facts, noReturn, plan, steps } = operation;
-  if (!plan.forced || noReturn !== undefined) return false;
-
+  const { facts, steps } = operation;
   const verdict = getLatestFenceVerdict(operation);
-  if (verdict !== undefined && isFenceConfirmed(verdict.fence)) return wasResumed(steps.get('fence'));
+  const isFenced = verdict !== undefined && isFenceConfirmed(verdict.fence);
+
+  if (wasCallTried(operation)) return !isFenced && findFencedTimeBeforeUnreachable(operation) === undefined;
+  if (isFenced) return wasResumed(steps.get('fence'));
   return facts.unfenced_s !== undefined || [...steps.values()].some(wasResumed);
 }
 
@@ -45,22 +50,30 @@ const wasResumed = (state: StepState | undefined): boolean =>
 export const canWriteIn = ({ canWrite, regions }: UsersObserved, region: string): boolean =>
   (canWrite === 'all' || canWrite === 'some') && regions.includes(region);
 
+/** Returns whether a lost home has answered, and may have taken writes that no check of users shows, such as a worker's. */
+function mayHomeHaveWrittenUnseen(operation: Operation): boolean {
+  const { facts, home } = operation;
+  if (home.answeredAt === undefined) return false;
+
+  // Outside a failing call, an answer ends Muster's own approval anyway.
+  if (isApprovedByMuster(operation)) return hasOnlyFailedCalls(operation);
+  // From the first try on, the reconciler fences a home that answers.
+  return home.answeredAt > facts.observedAt && (!wasCallTried(operation) || home.fence?.fence === 'unknown');
+}
+
 /** Returns why a call could lose more than was approved, because a lost home has been back since the plan. */
 function findExcessLossAfterReturn(operation: Operation, lag: Observed<LagPoint>, at: string): string | undefined {
-  const { facts, home, users } = operation;
+  const { facts, users } = operation;
   const plan = getPlanWithArmedLossLimit(operation);
-  // Muster's own approval outlasts a return of home only during a failing call.
-  const isArmed = isApprovedByMuster(operation) && hasOnlyFailedCalls(operation);
   const servedAt = users.findLast((seen) => canWriteIn(seen, plan.from))?.at ?? '';
-  // Under its own approval, Muster assumes that a home that answered has also taken writes.
-  if (servedAt <= facts.observedAt && !(isArmed && home.answeredAt !== undefined)) return undefined;
+  if (servedAt <= facts.observedAt && !mayHomeHaveWrittenUnseen(operation)) return undefined;
 
   const lostAt = findHomeLostAgainAt(operation);
   const copiedUntil = getLatestReplicatedUntil(facts, lag, at);
   if (lostAt !== undefined && copiedUntil.known) {
     const isQuiet = servedAt < lostAt && copiedUntil.value <= lostAt;
     if (isQuiet && lostAt <= addSeconds(copiedUntil.value, plan.maxLoss_s ?? 0)) return undefined;
-    if (!isQuiet && isArmed) return `${plan.from} is silent, but its database still works`;
+    if (!isQuiet && isApprovedByMuster(operation)) return `${plan.from} is silent, but its database still works`;
   }
 
   return findExcessLoss(plan, facts, { at, lag, home: 'answered' });
@@ -68,12 +81,11 @@ function findExcessLossAfterReturn(operation: Operation, lag: Observed<LagPoint>
 
 /** Returns why a call at this time could lose more than was approved, because home has gone on writing. Pure. */
 export function findExcessLossAtCall(operation: Operation, lag: Observed<LagPoint>, at: string): string | undefined {
-  if (operation.facts.verdict === 'lost') {
-    const isUnderWay = operation.noReturn !== undefined && hasWriterMoveBegun(operation);
-    return isUnderWay ? undefined : findExcessLossAfterReturn(operation, lag, at);
-  }
+  const { facts, noReturn, plan } = operation;
+  const isUnderWay = noReturn !== undefined && hasWriterMoveBegun(operation);
+  if (facts.verdict === 'lost') return isUnderWay ? undefined : findExcessLossAfterReturn(operation, lag, at);
 
-  return isHomeUnstopped(operation) || mayHomeHaveWrittenBeforeCall(operation)
-    ? findExcessLoss(operation.plan, operation.facts, { at, lag, home: 'answered' })
+  return isHomeUnstopped(operation) || (!isUnderWay && mayHomeHaveWrittenBeforeCall(operation))
+    ? findExcessLoss(plan, facts, { at, lag, home: 'answered' })
     : undefined;
 }

@@ -24,6 +24,7 @@ import {
   called,
   createContext,
   type History,
+  homeAnswered,
   lifted,
   noted,
   type Planned,
@@ -62,6 +63,9 @@ describe('a delayed forced call checks the approved loss again', () => {
   const fenceResumed = timed({ type: 'step-noted', by, data: { step: 'fence', note: { kind: 'pause-ended' } } }, 100);
   const retried = (step: 'fence' | 'promote-database', at_s: number) =>
     timed({ type: 'step-resumed', by, data: { step, choice: 'retry', by: 'bo' } }, at_s);
+  const tried = called(FAILOVER, 120);
+  const seen = (fence: 'fenced' | 'unknown' | 'unreachable') =>
+    timed({ type: 'fence-observed', by, data: { fence, detail: '' } }, 900);
   const data = { at: later(900), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
   const served = timed({ type: 'users-observed', by, data }, 900);
 
@@ -73,8 +77,14 @@ describe('a delayed forced call checks the approved loss again', () => {
     ['after Retry with home unfenced', 'impaired', {}, [unfenced, retried('promote-database', 1_490)], true],
     ['after Retry of the fence', 'impaired', {}, [retried('fence', 100), FENCED], true],
     ['after Retry, if a lost home served', 'lost', {}, [unfenced, served, retried('promote-database', 1_490)], true],
-    ['after a try without a recorded answer', 'lost', {}, [unfenced, called(FAILOVER, 120), served, resumed], true],
-    ['after a refused try', 'lost', {}, [unfenced, called(FAILOVER, 120), refused(FAILOVER, 121), served], true],
+    ['after a try without a recorded answer', 'lost', {}, [unfenced, tried, served, resumed], true],
+    ['after a refused try', 'lost', {}, [unfenced, tried, refused(FAILOVER, 121), served], true],
+    ['between tries with home unfenced', 'impaired', {}, [unfenced, tried], true],
+    ['if a lost home has answered before the first try', 'lost', {}, [unfenced, homeAnswered(900)], true],
+    ['if a lost home is back, and its fence fails', 'lost', {}, [unfenced, tried, seen('unknown')], true],
+    ['but not if a lost home is back, and fenced', 'lost', {}, [unfenced, tried, seen('fenced')], false],
+    ['but not between tries with home fenced', 'impaired', {}, [fenceResumed, FENCED, tried], false],
+    ['but not if a fenced home is lost between tries', 'impaired', {}, [FENCED, tried, seen('unreachable')], false],
     ['but not after a pause with home fenced', 'impaired', {}, [FENCED, resumed], false],
     ['but not after a pause with home lost', 'lost', {}, [unfenced, resumed], false],
   ] as const)('%s', (_, verdict, more, events, asksAgain) => {
