@@ -3,7 +3,7 @@ import type { Side } from '../../../core/base/side.ts';
 import { addIdleTargetGroup } from '../../world/idle-target-group.ts';
 import { buildNameRecord } from '../../world/name-switches.ts';
 import type { World } from '../../world/world.ts';
-import { BO, byHand, HOME, promoteByTwo, retry, runningOperation, STANDBY, watchFor } from '../actions.ts';
+import { BO, byHand, HOME, promoteByTwo, runningOperation, STANDBY, watchFor } from '../actions.ts';
 import type { Scenario } from '../scenario.ts';
 import { offers } from '../seen.ts';
 import { changeShop } from './aws.ts';
@@ -83,7 +83,7 @@ function restoreRoute53(world: World): void {
 
 const nameChangedByHand: Scenario = {
   name: 'name-changed-by-hand',
-  says: 'home is lost, and someone has pointed the database’s name to a third host: Muster does not overwrite it, and people correct it and press Retry',
+  says: 'home is lost, and someone has pointed the database’s name to a third host: Muster does not overwrite it, and goes on once people have corrected it',
   application: 'shop',
   config: withDatabaseName,
   disaster: (world) => {
@@ -97,7 +97,6 @@ const nameChangedByHand: Scenario = {
     await bo.waitForMessage(offers('retry'), { timeout_s: 3_600 });
     await script.pause(60, 120);
     await pointName(world, DATABASE_NAME.home);
-    await retry(bo);
   },
 };
 
