@@ -10,14 +10,15 @@ const REMEDY = 'use a public one from ACM';
 
 /** Replaces the answers that Muster gets from these regions. Undefined stands for the CDN. */
 function intercept(
-  { app: { application } }: Team,
+  { app: { application, config } }: Team,
   regions: readonly (string | undefined)[],
   answer: () => ReturnType<typeof json>,
 ): void {
   const { hostAt } = application;
   application.hostAt = (address) => {
     const host = hostAt(address);
-    if (host === undefined || !regions.includes(host.region)) return host;
+    const region = [config.home, config.standby].find((one) => one === host?.region);
+    if (host === undefined || !regions.includes(region)) return host;
     return {
       ...host,
       respond: (request) => (request.headers['user-agent'] === 'muster-verify' ? answer() : host.respond(request)),
