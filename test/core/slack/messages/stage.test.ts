@@ -33,3 +33,11 @@ test.each([
     expect(getApprovalStage(toFailback(streams)) !== undefined).toBe(decision === 'expired');
   },
 );
+
+test('a warning in a failback’s first stage leaves the loss and the downtime in place, unless space is short', () => {
+  const failback = toFailback(asked({ verdict: 'healthy' }));
+  const warned = { ...failback, facts: { ...failback.facts, warnings: ['shop has an open alert'] } };
+
+  expect(formatDecisionLines(warned, config).join('\n')).toMatch(/open alert.*Data loss:\* none.*Downtime later/s);
+  expect(formatDecisionLines(warned, config, 1).join('\n')).not.toContain('Data loss');
+});
