@@ -1,12 +1,14 @@
 import type { LagPoint } from '../../aws/topology.ts';
 import type { Observed } from '../../base/observed.ts';
 import { getPlanWithArmedLossLimit, isApprovedByMuster } from '../../engine/approvals/armed.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { findHomeLostAgainAt } from '../../engine/brief-return.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { hasOnlyFailedCalls, hasWriterMoveBegun } from '../../engine/runner/stall.ts';
 import { findExcessLoss } from '../../plan/approval.ts';
+import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { addSeconds, getLatestReplicatedUntil } from '../../plan/loss.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import {
@@ -57,8 +59,15 @@ function mayHomeHaveWrittenUnseen(operation: Operation): boolean {
 
   // Outside a failing call, an answer ends Muster's own approval anyway.
   if (isApprovedByMuster(operation)) return hasOnlyFailedCalls(operation);
-  // From the first try on, the reconciler fences a home that answers.
-  return home.answeredAt > facts.observedAt && (!wasCallTried(operation) || home.fence?.fence === 'unknown');
+  if (home.answeredAt <= facts.observedAt) return false;
+
+  // From the first try on, the reconciler fences a home that answers. Workers can write in the minute until then.
+  return !wasCallTried(operation) || home.fence?.fence === 'unknown' || hasWorkers(operation);
+}
+
+function hasWorkers(operation: Operation): boolean {
+  const { services = [], workers = [] } = getApprovedApp(operation) ?? {};
+  return workers.length > 0 || services.some(isWorkerService);
 }
 
 /** Returns why a call could lose more than was approved, because a lost home has been back since the plan. */

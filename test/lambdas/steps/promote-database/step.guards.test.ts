@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
+import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { listInstanceReadyEvents } from '../../../../lambdas/steps/promote-database/headless.ts';
 import { observeAbandonedSwitchover } from '../../../../lambdas/steps/promote-database/lost-target.ts';
 import { replanPromotion } from '../../../../lambdas/steps/promote-database/replan.ts';
@@ -95,6 +96,31 @@ describe('a delayed forced call checks the approved loss again', () => {
     expect(changesOf(decidePromotion(lagging, context))).toMatchObject([
       { whyUnapproved: asksAgain ? expect.stringContaining('may be lost now') : undefined },
     ]);
+  });
+
+  function findExcess(verdict: 'lost' | 'impaired', events: History, app = SHOP) {
+    const { plan, facts } = planned(verdict, { choice: 'failover' });
+    const approved = { plan: { ...plan, maxLoss_s: 300 }, facts };
+    const { operation } = createContext(approved, [unfenced, tried, ...events], 1_500, app);
+    const noReturn = { how: 'called', act: FAILOVER, at: later(120) } as const;
+    return findExcessLossAtCall({ ...operation, noReturn }, known({ lag_ms: 1_400_000, age_s: 10 }), later(1_500));
+  }
+
+  test.each(['lost', 'impaired'] as const)(
+    'but not once AWS has accepted a call that leaves a home that was %s',
+    (verdict) => {
+      expect(findExcess(verdict, [served])).toContain('may be lost now');
+      expect(findExcess(verdict, [accepted(FAILOVER, 121), served])).toBeUndefined();
+    },
+  );
+
+  const rule = { name: 'nightly', bus: 'default' };
+
+  test.each<[string, Partial<typeof SHOP>]>([
+    ['a worker service', { services: SHOP.services.map((service) => ({ ...service, worker: true })) }],
+    ['a scheduled job', { workers: [{ kind: 'eventbridge-rule', name: 'nightly', home: rule, standby: rule }] }],
+  ])('if %s may have run before a returned home was fenced', (_, workers) => {
+    expect(findExcess('lost', [seen('fenced')], { ...SHOP, ...workers })).toContain('may be lost now');
   });
 });
 
