@@ -2,8 +2,20 @@ import { expect, test } from 'vitest';
 import { failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
-import { breakHome, getMove, loseHome, promoteInto, REPLICA, waitForOutcome, waitUntil } from './failing-call.ts';
+import {
+  breakHome,
+  countCalls,
+  FAILOVER,
+  getMove,
+  loseHome,
+  promoteInto,
+  REPLICA,
+  waitForOutcome,
+  waitUntil,
+} from './failing-call.ts';
 import { approve } from './steps.ts';
+
+const AURORA_WITH_WORKER = buildShape(['aurora', 'ecs', 'record', 'worker']);
 
 async function wakeHomeBriefly(story: Story): Promise<void> {
   await story.wait(1);
@@ -26,7 +38,7 @@ async function approveLargerLoss(story: Story, heal: () => void): Promise<void> 
 
 test.each([
   ['a read replica without workers', REPLICA],
-  ['Aurora, which replicates its workers’ writes', buildShape(['aurora', 'ecs', 'record', 'worker'])],
+  ['Aurora, which replicates its workers’ writes', AURORA_WITH_WORKER],
 ])('a brief return of home needs no new approval with %s', async (_, config) => {
   const broken = await tellStory(config, async (story) => {
     await loseHome(story);
@@ -40,11 +52,10 @@ test.each([
   expect(broken).toEqual([]);
 });
 
-test('people approve again if workers may have written what the replica lacks', async () => {
+test('people approve again if workers have run, because a replica’s lag proves nothing after home was lost', async () => {
   const broken = await tellStory(buildShape(['replica', 'ecs', 'record', 'worker']), async (story) => {
     await loseHome(story);
     const heal = await promoteInto(story, failMoveCalls('500'));
-    await story.begin('replica-breaks');
     await wakeHomeBriefly(story);
 
     await approveLargerLoss(story, heal);
@@ -61,6 +72,24 @@ test('people approve again if replication stops while home cannot be fenced', as
     await story.begin('replica-breaks');
 
     await approveLargerLoss(story, heal);
+  });
+  expect(broken).toEqual([]);
+});
+
+test('Muster holds the failover until Aurora’s lag shows that the workers’ writes were replicated', async () => {
+  const broken = await tellStory(AURORA_WITH_WORKER, async (story) => {
+    await loseHome(story);
+    const healCalls = await promoteInto(story, failMoveCalls('500'));
+    const healMetrics = await story.begin('cloudwatch-fails');
+    await wakeHomeBriefly(story);
+
+    const tries = countCalls(story, FAILOVER);
+    healCalls();
+    await story.wait(1);
+    expect(countCalls(story, FAILOVER)).toBe(tries);
+
+    healMetrics();
+    expect(await waitForOutcome(story, 10)).toBe('succeeded');
   });
   expect(broken).toEqual([]);
 });
