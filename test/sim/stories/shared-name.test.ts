@@ -83,6 +83,8 @@ test('a planned read replica move pauses while another client is connected to th
     await story.attendUntil(isPaused);
     await story.ask('skip shop', { account: 'U0BO' });
     await story.people.attend('approve', 30);
+    // Slack shows the result a moment after the operation has ended.
+    await story.wait(0.5);
     expect(story.readUsers()).toEqual([`${STANDBY} ok>${STANDBY}`]);
     expect(story.readSlack()).toContain('other clients may have written to the old database');
   }));
