@@ -85,6 +85,13 @@ test('CI’s runs crash the steps of a rescue whose people leave, also while hom
   );
 });
 
+test('a broken release is rolled back before the request, while it is open, and after its approval', () => {
+  const troubles = runs.flatMap(({ acts }) => acts).flatMap((act) => act.troubles);
+  expect(troubles.filter(({ what }) => what === 'release-rolled-back').map(({ at }) => at)).toEqual(
+    expect.arrayContaining(['before', 'asked', 'preflight', 'promote-database', expect.any(Number)]),
+  );
+});
+
 test('about half of the generated runs are partial outages', () => {
   expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
 });
