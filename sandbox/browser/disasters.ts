@@ -7,13 +7,16 @@ export interface Disaster {
   readonly id: string;
   readonly label: string;
   readonly isOn: boolean;
+  /** True if the label says what a press does, so that the button is no toggle. */
+  readonly isAction?: true;
   readonly set: (isOn: boolean) => void;
 }
 
 /** Longer than Aurora usually takes, and than Muster waits before it asks people again. */
 const SLOW_S = 16 * 60;
 
-export function disastersOf({ world, breaker }: Play, running: RunningApplication): readonly Disaster[] {
+export function disastersOf(play: Play, running: RunningApplication): readonly Disaster[] {
+  const { world, breaker } = play;
   const { home, standby } = running.config;
   const isFixed = (name: string): boolean => world.environment.fixed(name) !== undefined;
   const lasts = (names: readonly string[], value: unknown): object => ({
@@ -36,7 +39,20 @@ export function disastersOf({ world, breaker }: Play, running: RunningApplicatio
   const byHand = all.map(([id, label, isOn, on, off]) => {
     return { id, label, isOn, set: (wanted: boolean) => breaker.apply(wanted ? on : off) };
   });
-  return [...byHand, ...newAddress(running)];
+  return [...listReleases(play, running), ...byHand, ...newAddress(running)];
+}
+
+/** Offers a broken release at home, or its rollback. It offers neither while a scenario fails home's requests. */
+function listReleases({ world, releases }: Play, running: RunningApplication): readonly Disaster[] {
+  const { name, config, application } = running;
+  const isOn = releases.findLast((release) => release.application === name)?.isBroken === true;
+  if (!isOn && application.faultShare(config.home) > 0) return [];
+
+  const set = (isBroken: boolean): void => {
+    running.fail(config.home, isBroken ? { status: 500 } : undefined);
+    releases.push({ application: name, at_ms: world.clock.now_ms(), isBroken });
+  };
+  return [{ id: 'release', label: isOn ? 'Roll back' : 'Release a broken version', isOn, isAction: true, set }];
 }
 
 /** After a detach the application's tasks still write to the old address: in real life a person changes that. */
@@ -46,5 +62,5 @@ function newAddress({ name, config: app, services: { rds }, ...running }: Runnin
   const host = rds.endpointOf(standby, db.standby);
   if (host === undefined || running.application.write(standby).served) return [];
   const label = `Give ${name} its new database address`;
-  return [{ id: 'address', label, isOn: false, set: () => running.useDatabaseEndpoint(standby, host) }];
+  return [{ id: 'address', label, isOn: false, isAction: true, set: () => running.useDatabaseEndpoint(standby, host) }];
 }

@@ -30,9 +30,13 @@ export function panels(
   const ids = world.operationIds().map((id) => world.operation(id));
   const operation = ids.findLast((one) => one?.application === running.name && one.request.requestedAt !== undefined);
   const zone = world.slack.workspace.user(reader.user)?.tz ?? 'UTC';
-  const marks = debriefing.marks
+  const regionMarks = debriefing.marks
     .filter(({ region }) => [running.config.home, running.config.standby].includes(region))
     .map(({ at_ms, region, isLost }) => ({ at_ms, says: `${region} ${isLost ? 'lost' : 'restored'}` }));
+  const releaseMarks = play.releases
+    .filter(({ application }) => application === running.name)
+    .map(({ at_ms, isBroken }) => ({ at_ms, says: isBroken ? 'released' : 'rolled back' }));
+  const marks = [...regionMarks, ...releaseMarks].toSorted((a, b) => a.at_ms - b.at_ms);
   const groups = [...groupBy(people, ({ group }) => group)];
   return {
     people: html`${groups.map(
@@ -51,8 +55,8 @@ export function panels(
     disasters: html`${disastersOf(play, running)
       .filter(({ id }) => id !== running.config.home && id !== running.config.standby)
       .map(
-        ({ id, label, isOn }) =>
-          html`<button type="button" data-break="${id}" data-on="${isOn ? 'no' : 'yes'}" aria-pressed="${String(isOn)}">${label}</button>`,
+        ({ id, label, isOn, isAction }) =>
+          html`<button type="button" data-break="${id}" data-on="${isOn ? 'no' : 'yes'}"${!isAction && html` aria-pressed="${String(isOn)}"`}>${label}</button>`,
       )}`,
     scenario: scenarioHtml(play, picked, scenarios),
   };
@@ -85,5 +89,6 @@ function guide({ config }: Play['world']): Html {
     <li>Type <code>${command} promote ${name}</code> in the channel, and fill in the dialog.</li>
     <li>Choose another approver under <b>You are</b>, and approve: in the channel, or under <b>Home</b>.</li>
     <li>Press <b>Restore ${app?.home}</b>, and type <code>${command} failback ${name}</code>.</li>
-  </ol>`;
+  </ol>
+  <p>Or press <b>Release a broken version</b>, request a promote, and press <b>Roll back</b> before you approve.</p>`;
 }

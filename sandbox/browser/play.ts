@@ -37,6 +37,8 @@ export class Play {
   readonly people: readonly Player[];
   readonly breaker: Breaker;
   readonly debriefing: Debriefing;
+  /** The broken releases and the rollbacks of visitors, oldest first. */
+  readonly releases: { readonly application: string; readonly at_ms: number; readonly isBroken: boolean }[] = [];
   readonly #hands: ReturnType<typeof createHands>;
   readonly #users = new Map<string, Users>();
 

@@ -20,7 +20,7 @@ export function regionsHtml(world: World, running: RunningApplication, last: Sam
     const served = isLost ? 0 : (last?.servedIn[region] ?? 0);
     return html`<section class="region${isLost && ' lost'}${isImpaired && ' impaired'}" aria-label="${region}">
       <h2>${region} <small>${side}</small></h2>
-      <p class="state">${isLost ? 'Does not answer' : isImpaired ? 'Fails in part' : 'Answers'}</p>
+      <p class="state">${isLost ? 'Does not answer' : isImpaired ? 'Requests fail' : 'Answers'}</p>
       <dl>
         <dt>Database</dt><dd>${database(running, region, state.writer)}</dd>
         ${tasks.length > 0 && html`<dt>${capitalize(formatCountNouns(app))}</dt><dd>${isLost ? 'out of reach' : `${tasks.join(', ')} running`}</dd>`}
