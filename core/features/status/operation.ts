@@ -8,7 +8,9 @@ import { findPartnerWait, findSeparation } from '../../engine/groups/partner-wai
 import type { Operation } from '../../engine/operation.ts';
 import { getPauseOutlook } from '../../engine/runner/resume.ts';
 import { findPendingAbort } from '../../engine/runner/stall.ts';
+import { findStoppedCall } from '../../engine/runner/stopped-call.ts';
 import type { Phase } from '../../slack/messages/state.ts';
+import { formatStoppedCall } from '../../slack/messages/stopped-call.ts';
 
 export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'asking' || phase === 'paused';
 
@@ -17,7 +19,11 @@ export function formatPhase(operation: Operation, phase: Phase, now: string): st
   const separation = findSeparation(operation);
   const wait = phase.phase === 'running' ? findPartnerWait(operation) : undefined;
   const text = wait?.says ?? formatOwnPhase(operation, phase, now);
-  return separation === undefined ? text : `${text}. ${formatSeparation(separation)}`;
+  const stop = (operation.ended ?? operation.abort) ? undefined : findStoppedCall(operation);
+
+  return [text, stop && formatStoppedCall(operation, stop), separation && formatSeparation(separation)]
+    .filter(Boolean)
+    .join('. ');
 }
 
 function formatOwnPhase(operation: Operation, phase: Phase, now: string): string {

@@ -12,6 +12,7 @@ import { formatLossSentence } from './measured.ts';
 import { formatGrowingLossNotice } from './next-action.ts';
 import { formatPlainSummary } from './root.ts';
 import { formatApproveAloneHint, getPhase, listPendingApprovers } from './state.ts';
+import { describeStoppedStep } from './stopped-call.ts';
 import { describeUsers, isLossGrowing } from './users.ts';
 
 export const formatChannelUrl = ({ slack }: Config): string =>
@@ -101,7 +102,9 @@ export function formatStallPage(
     subject: `${prefixIfDrill(plan, 'Muster')}: the move of ${application} is stuck and needs your decision`,
     text: [
       `"${getStepRules(step).title}" is stuck in ${steps.get(step)?.region ?? plan.to}: ${steps.get(step)?.pause?.why}`,
-      replaceSlackDatesWithUtc(`Muster keeps trying. ${describeUsers(operation)?.sentence ?? ''}`),
+      replaceSlackDatesWithUtc(
+        `${describeStoppedStep(operation, step) ?? 'Muster keeps trying.'} ${describeUsers(operation)?.sentence ?? ''}`,
+      ),
       ...formatWayBackLines(operation).map((line) => line.replaceAll(/[*`]/g, '')),
       `To answer in Slack: ${formatChannelUrl(config)}`,
       `Without Slack, in a terminal: npx --no-install muster watch ${id}`,

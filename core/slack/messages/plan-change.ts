@@ -3,10 +3,12 @@ import { getLargestLoss_s, hasUnconfirmedStore } from '../../data/stores.ts';
 import { getDeclineEffect } from '../../engine/approvals/rounds.ts';
 import { formatStillDownNote } from '../../engine/format/loss.ts';
 import { formatDuration, quoteFirstSentence } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { doesDeclineStopTries } from '../../engine/runner/stall.ts';
+import { doesDeclineReplan, findStopBehindOffer } from '../../engine/runner/stopped-call.ts';
 import { describeRecovery, isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import type { Plan, PlanWithFacts } from '../../plan/plan.ts';
+import { formatStoppedCall } from './stopped-call.ts';
 
 /**
  * Returns why approval is requested again, or undefined in the first round. `includesLossFigure` is true if the text
@@ -18,6 +20,13 @@ export function describePlanChange(
 ): { text: string; includesLossFigure: boolean } | undefined {
   const [round, previousRound] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
+
+  // The offer blames AWS, but the obstacle is now Muster's own check. No cut may hide that.
+  const stop = findStopBehindOffer(operation);
+  if (stop !== undefined) {
+    const effects = formatFallbackEffects(operation, findApprovedRound(operation)?.plan);
+    return { text: `${formatStoppedCall(operation, stop)}${effects}`, includesLossFigure: false };
+  }
 
   const recovery = describeRecovery(round.plan.from, round.facts);
   if (recovery !== undefined && isRecoveryNews(operation.rounds.slice(0, -1)) && getDeclineEffect(operation) === 'ends')
@@ -72,7 +81,11 @@ function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefi
     previousPlan.database.method === method
   )
     return '';
-  const declineEffect = doesDeclineStopTries(operation) ? 'stops trying' : 'keeps waiting';
-  const declineNote = getDeclineEffect(operation) === 'waits' ? `. *Decline* ${declineEffect}` : '';
+  const declineNote = getDeclineEffect(operation) === 'waits' ? `. *Decline* ${formatDeclineEffect(operation)}` : '';
   return `. *Approve* ${needsWritesStopped(previousPlan) ? 'promotes the replica by force' : effectByMethod[method]} instead${declineNote}`;
+}
+
+function formatDeclineEffect(operation: Operation): string {
+  if (doesDeclineReplan(operation)) return 'brings a new plan';
+  return doesDeclineStopTries(operation) ? 'stops trying' : 'keeps waiting';
 }

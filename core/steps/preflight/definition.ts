@@ -29,6 +29,8 @@ export interface PreflightData {
   readonly home: HomeResponse;
   /** The time since which home has been unreachable (UTC, ISO 8601). Null unless both the plan and preflight found it so. */
   readonly silentSince: string | null;
+  /** The time up to which the standby had all writes. Set only if the move leaves a live home by force. */
+  readonly replicatedUntil?: string | undefined;
 }
 
 export const preflight: StepDefinition<'preflight', PreflightData> = {
@@ -47,7 +49,11 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
     'read-placement',
     'verify-votes',
   ],
-  dataSchema: v.object({ home: v.picklist(['silent', 'answered', 'not-asked']), silentSince: v.nullable(v.string()) }),
+  dataSchema: v.object({
+    home: v.picklist(['silent', 'answered', 'not-asked']),
+    silentSince: v.nullable(v.string()),
+    replicatedUntil: v.optional(v.string()),
+  }),
   describe: (plan, app) =>
     describeReadOnlyStep(
       plan.to,

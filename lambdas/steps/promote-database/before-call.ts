@@ -1,8 +1,5 @@
-import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
-import { findApprovedRound } from '../../../core/engine/operation.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
-import { findExcessLossAtCall } from '../../../core/steps/promote-database/loss-at-call.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
 import { getAge_s } from './stuck.ts';
@@ -48,15 +45,3 @@ export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker
 
 export const decideBlockedBeforeCall = (blocker: MoveBlocker, context: StepContext): Decision<never, never> =>
   decideOnMoveBlocker(blocker, getTimeSinceCallDue_s(context));
-
-/** Checks the approved loss again right before a forced call, unless `preflight` or the approvers have just judged it. */
-export function findExcessLossBeforeCall(
-  { lag }: DatabaseObserved,
-  context: Pick<StepContext, 'operation' | 'now_ms'>,
-): string | undefined {
-  const { operation, now_ms } = context;
-  const judgedTimes = [operation.steps.get('preflight')?.endedAt, findApprovedRound(operation)?.decision?.at];
-  return judgedTimes.some((at) => at !== undefined && getAge_s(at, context) <= PREFLIGHT_VALID_S)
-    ? undefined
-    : findExcessLossAtCall(operation, lag, new Date(now_ms).toISOString());
-}

@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { findArmedObjection } from '../../../../lambdas/engine/runner/armed-approval.ts';
-import { askAgainIfApprovalStale, replanAndAsk, tryCloseRound } from '../../../../lambdas/engine/runner/round.ts';
+import { withholdCall } from '../../../../lambdas/engine/runner/call-clearance.ts';
+import { replanAndAsk, tryCloseRound } from '../../../../lambdas/engine/runner/round.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { ask, decide, type Timed } from '../../../core/engine/rounds-fixture.ts';
@@ -14,6 +15,7 @@ import { net } from '../../web.ts';
 import { ledgerWith } from './ledger-with.ts';
 import { began, changes, clearPerformed, from, performed, run, step } from './one-change.ts';
 
+const CALL = { action: 'x', act: FAILOVER, noReturn: true } as const;
 const CALLED = [began, acted('scale-out', FAILOVER, 101, undefined, true)];
 
 const createStep = (decision = changes, value = from): Step<null, string> => ({
@@ -53,13 +55,7 @@ describe('an approval that is too old', () => {
       timed({ type: 'step-accepted', by: 'muster', data: { step: 'scale-out', act: FAILOVER } }, 102),
     ];
     const { world, aborts } = ledgerWith(events, 1_900);
-    await askAgainIfApprovalStale(
-      createStep(),
-      world,
-      looking('scale-out', 1_900, { events }).context,
-      [FAILOVER],
-      undefined,
-    );
+    await withholdCall(createStep(), world, looking('scale-out', 1_900, { events }).context, [CALL]);
     expect(aborts()).toEqual(['no-return']);
   });
 });
@@ -118,7 +114,7 @@ describe('Muster’s own approval', () => {
       operation: foldArmed([ended('preflight', 100 - age_s, outcome)]),
     };
 
-    await finish(askAgainIfApprovalStale(createStep(), world, context, [FAILOVER], undefined));
+    await finish(withholdCall(createStep(), world, context, [CALL]));
     expect(told()).toEqual(types);
   });
 });

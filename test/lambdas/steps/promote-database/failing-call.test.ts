@@ -52,9 +52,9 @@ test('served users hold the tries at once, and end the approval only if they sta
   const decide = (seconds: number) =>
     decidePromotion(before, at(seconds, [...STALLED, homeAnswered(300)], { users: [users] }));
 
-  expect(decide(449).do).toBe('wait');
+  expect(decide(449)).toMatchObject({ changes: [{ whyHeld: `${HOME} serves users` }] });
   expect(decide(450)).toMatchObject({
-    changes: [{ whyUnapproved: expect.stringMatching(/Abort keeps users.*InternalFailure/) }],
+    changes: [{ whyHeld: undefined, whyUnapproved: expect.stringMatching(/Abort keeps users.*InternalFailure/) }],
   });
 });
 

@@ -60,6 +60,7 @@ test('a late failover needs a new approval if a home that still writes would los
 describe('a delayed forced call checks the approved loss again', () => {
   const by = 'muster';
   const unfenced = ended('fence', 110, 'unconfirmed', { fence: 'unknown' });
+  const fencedLate = ended('fence', 900, 'done', { fence: 'fenced' });
   const resumed = noted({ kind: 'pause-ended' }, 1_490);
   const fenceResumed = timed({ type: 'step-noted', by, data: { step: 'fence', note: { kind: 'pause-ended' } } }, 100);
   const retried = (step: 'fence' | 'promote-database', at_s: number) =>
@@ -73,10 +74,10 @@ describe('a delayed forced call checks the approved loss again', () => {
   test.each([
     ['if home cannot be stopped', 'impaired', { unfenced_s: 30 }, [unfenced], true],
     ['after a pause with home unfenced', 'impaired', {}, [unfenced, resumed], true],
-    ['after a pause of the fence', 'impaired', {}, [fenceResumed, FENCED], true],
+    ['after a pause of the fence', 'impaired', {}, [fenceResumed, fencedLate], true],
     ['after a pause in which a lost home served', 'lost', {}, [unfenced, served, resumed], true],
     ['after Retry with home unfenced', 'impaired', {}, [unfenced, retried('promote-database', 1_490)], true],
-    ['after Retry of the fence', 'impaired', {}, [retried('fence', 100), FENCED], true],
+    ['after Retry of the fence', 'impaired', {}, [retried('fence', 100), fencedLate], true],
     ['after Retry, if a lost home served', 'lost', {}, [unfenced, served, retried('promote-database', 1_490)], true],
     ['after a try without a recorded answer', 'lost', {}, [unfenced, tried, served, resumed], true],
     ['after a refused try', 'lost', {}, [unfenced, tried, refused(FAILOVER, 121), served], true],

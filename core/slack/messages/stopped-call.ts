@@ -1,0 +1,31 @@
+import { getMoveRules } from '../../data/kinds.ts';
+import { quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
+import { findApprovedRound, type Operation } from '../../engine/operation.ts';
+import type { StepId } from '../../engine/runner/steps.ts';
+import {
+  doesDeclineReplan,
+  findStopBehindOffer,
+  findStoppedCall,
+  type StoppedCall,
+} from '../../engine/runner/stopped-call.ts';
+
+/** Says that Muster has stopped trying the approved call, and why. The sentence has no full stop. */
+export function formatStoppedCall(operation: Operation, { says }: StoppedCall): string {
+  const { methodNoun } = getMoveRules((findApprovedRound(operation) ?? operation).plan);
+  return `Muster has stopped trying the ${methodNoun}: ${quoteFirstSentence(says, 100)}`;
+}
+
+/** Returns the sentence that replaces a step's last error, or undefined if the step keeps trying. */
+export function describeStoppedStep(operation: Operation, step: StepId): string | undefined {
+  const stop = step === 'promote-database' ? findStoppedCall(operation) : undefined;
+  return stop && withFullStop(formatStoppedCall(operation, stop));
+}
+
+/** Names the first member whose call has stopped behind the group's open request, or returns undefined. */
+export function describeStopInGroup(members: readonly Operation[]): string | undefined {
+  const member = members.find(findStopBehindOffer);
+  if (member === undefined) return undefined;
+
+  const advice = doesDeclineReplan(member) ? ' *Decline* brings a new plan.' : '';
+  return `*${member.application}:* ${describeStoppedStep(member, 'promote-database')}${advice}`;
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { unknown } from '../../../../core/base/observed.ts';
+import type { FenceState } from '../../../../core/engine/fence/observation.ts';
+import { findWritesStoppedAt } from '../../../../core/steps/fence/writes-stopped.ts';
+import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
+import { ended } from '../../../lambdas/steps/fixture.ts';
+import { called, createContext, type History } from '../../../lambdas/steps/promotion-events.ts';
+import { FAILOVER } from '../../acts.ts';
+import { HOME, later, planned, timed } from '../../fixture.ts';
+
+const by = 'muster';
+const FENCED = ended('fence', 110, 'done', { fence: 'fenced' });
+const UNFENCED = ended('fence', 110, 'unconfirmed', { fence: 'unknown' });
+const TRIED = called(FAILOVER, 120);
+const seen = (fence: FenceState, at_s: number) =>
+  timed({ type: 'fence-observed', by, data: { fence, detail: '' } }, at_s);
+
+function buildMove(events: History, verdict: 'impaired' | 'lost' = 'impaired') {
+  const { plan, facts } = planned(verdict, { choice: 'failover' });
+  return createContext({ plan: { ...plan, maxLoss_s: 300 }, facts }, events, 1_500).operation;
+}
+
+const users = { at: later(400), canWrite: 'some', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+
+test.each<[string, History, number | undefined]>([
+  ['the step’s fence lasts', [FENCED, seen('closed', 200), seen('fenced', 300)], 110],
+  ['the fence succeeds late', [UNFENCED, seen('draining', 800), seen('fenced', 900)], 900],
+  ['the fence breaks', [FENCED, seen('draining', 800)], undefined],
+  ['the fence breaks, and is restored', [FENCED, seen('draining', 800), seen('fenced', 900)], 900],
+  ['a stopped home falls silent, and returns', [FENCED, seen('unreachable', 200), seen('fenced', 900)], 110],
+  ['an unfenced home falls silent', [UNFENCED, seen('unreachable', 200)], undefined],
+  ['a draining home falls silent', [UNFENCED, seen('closed', 150), seen('unreachable', 200)], undefined],
+  ['users write in spite of the fence', [FENCED, timed({ type: 'users-observed', by, data: users }, 400)], undefined],
+])('when home has stopped writing if %s', (_, events, at_s) => {
+  expect(findWritesStoppedAt(buildMove(events))).toBe(at_s && later(at_s));
+});
+
+const judge = (events: History, verdict?: 'lost') =>
+  findExcessLossAtCall(buildMove(events, verdict), unknown('CloudWatch fails'), later(1_500));
+const replicatedUntil = (at_s: number) =>
+  ended('preflight', at_s, 'done', { home: 'not-asked', silentSince: null, replicatedUntil: later(at_s) });
+
+test('the loss counts from the last proof of replication until a late fence', () => {
+  const judgeFenceAt = (at_s: number) => judge([replicatedUntil(100), UNFENCED, TRIED, seen('fenced', at_s)]);
+  expect([400, 401].map(judgeFenceAt)).toEqual([undefined, expect.stringContaining('up to 301 s')]);
+});
+
+test('a late fence does not erase the writes of a lost home that has returned', () => {
+  expect(judge([UNFENCED, TRIED, seen('unknown', 200), seen('fenced', 900)], 'lost')).toContain('may be lost');
+});
