@@ -59,6 +59,15 @@ describe('scale-out', () => {
       why: naming('web'),
     });
   });
+  test.each([
+    ['no task', web({ ...WEB, running: 1, healthy: 1 }), 0, /^orders: 0 of 3.*; web: 1 of 6/],
+    ['no healthy task', web({ ...WEB, running: 6, healthy: 0 }), 1, /^web: 6 of 6.*; orders: 1 of 3/],
+    ['no task, beside an unread one', unknown('no answer'), 0, /^orders: 0 of 3.*; web cannot be seen/],
+    ['an unknown count, beside one that runs', unknown('no answer'), 1, /^web cannot be seen.*; orders: 1 of 3/],
+  ])('names the emptiest service first: %s', (_, seenWeb, running, why) => {
+    const decision = decide(scaleOut, [seenWeb, orders({ ...ORDERS, running })]);
+    expect(decision).toMatchObject({ do: 'wait', why: expect.stringMatching(why) });
+  });
   test('does not wait for a late or deleted service of a further entrance', () => {
     for (const late of [orders({ ...ORDERS, running: 0 }), unknown('it is INACTIVE', 'NotFound')]) {
       const marked = { ...late, isOfFurtherEntrance: true };

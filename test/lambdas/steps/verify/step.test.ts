@@ -104,6 +104,10 @@ describe('the final check of the goal state', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders()] }) });
     expect(decision).toEqual({ do: 'wait', isStalled: true, why: naming('web', '6 of 6') });
   });
+  test('verify names the emptiest service first', () => {
+    const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders({ running: 0 })] }) });
+    expect(decision).toMatchObject({ why: expect.stringMatching(/^orders: 0 of 3.*; web: 6 of 6/) });
+  });
   test('verify passes with enough healthy targets and lists services that are still starting', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 5, healthy: 5 }), orders()] }) });
     expect(decision).toMatchObject({
