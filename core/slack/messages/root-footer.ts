@@ -4,6 +4,7 @@ import { formatMethodClause, formatSlackTime } from '../../engine/format/text.ts
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage } from './home-outage.ts';
 import { CUT_EFFECTS_BLOCK_ID } from './pause-effects.ts';
+import { countMessageRows, MAX_SCREEN_ROWS } from './rows.ts';
 import { findOpenApproval, formatApproveAloneHint, formatPersonName, formatPersonNames, type Phase } from './state.ts';
 
 const DETAILS_HINT = 'Details are in the thread.';
@@ -38,27 +39,29 @@ export function formatFooter(
 export const formatPlanIds = ({ id, planHash, rounds }: Operation): string =>
   `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${rounds.length > 1 ? `, round ${rounds.length}` : ''}`;
 
-/** Matches a footer up to and including the plan's hash and round. */
-const FOOTER_START_PATTERN = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;
+/** Matches a footer up to and including the plan's hash and round, and captures those two. */
+const FOOTER_START_PATTERN = /^(?:[\s\S]* · )?(plan `\w+`(?:, round \d+)?)/;
 
 /**
  * Appends a note to a message. A request for a decision has no row to spare, so there the note replaces the footer's
- * time, its hint, any earlier note, and the explanations below the buttons.
+ * time, its hint, any earlier note, and the explanations below the buttons. If the request still outgrows the screen,
+ * its footer keeps only the plan.
  */
 export function withFootnote({ text, blocks }: Message, note: string): Message {
   const asksForDecision = blocks.some(
     (block) => block.type === 'actions' && block.elements.some(({ style }) => style === 'primary'),
   );
   const lastBlock = blocks.at(-1);
-  const footerStart =
-    asksForDecision && lastBlock?.type === 'context'
-      ? lastBlock.elements[0]?.text.match(FOOTER_START_PATTERN)?.[0]
-      : undefined;
+  const footer = asksForDecision && lastBlock?.type === 'context' ? lastBlock.elements[0]?.text : undefined;
+  const [footerStart, planText] = footer?.match(FOOTER_START_PATTERN) ?? [];
   if (footerStart === undefined)
     return { text, blocks: [...blocks.slice(0, SLACK_LIMITS.messageBlocks - 1), context(note)] };
+
   const shortFooter = footerStart.replace(` ${DETAILS_HINT}`, '').replace('\n', ' ');
   const keptBlocks = blocks.slice(0, -1).filter(({ block_id }) => block_id !== CUT_EFFECTS_BLOCK_ID);
-  return { text, blocks: [...keptBlocks, context(`${shortFooter} · ${note}`)] };
+  const notedBlocks = [...keptBlocks, context(`${shortFooter} · ${note}`)];
+  const fitsScreen = countMessageRows(notedBlocks) <= MAX_SCREEN_ROWS;
+  return { text, blocks: fitsScreen ? notedBlocks : [...keptBlocks, context(`${planText} · ${note}`)] };
 }
 
 /** Returns the requester, the approvers and the plan for a notification's text. Empty unless an approval is open. */

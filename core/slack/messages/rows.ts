@@ -47,6 +47,16 @@ export const countButtonRows = (blocks: readonly Block[]): number =>
     'desktop',
   );
 
+/** Returns how many rows a whole message takes on a desktop. */
+export function countMessageRows(blocks: readonly Block[]): number {
+  const texts = blocks.flatMap((block) => {
+    if (block.type === 'header') return `# ${block.text.text}`;
+    if (block.type === 'context') return block.elements.map(({ text }) => text).join(' ');
+    return block.type === 'section' ? block.text.text : [];
+  });
+  return countScreenRows(texts.map(toShownText), 'desktop') + countButtonRows(blocks);
+}
+
 /**
  * Returns the first layout that fits. Each pass applies one more of the `cuts`, and tries the layouts that
  * `listLayouts` returns. If none fits, joins the last layout into one paragraph, which uses the fewest rows.

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../../core/data/aurora-global/moves.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
 import { createTerms } from '../../../../core/engine/approvals/terms.ts';
+import { context, section } from '../../../../core/engine/format/block-kit.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
@@ -165,4 +166,18 @@ test.each([
   expect(countRows(after)).toBeLessThanOrEqual(countRows(before));
   expect(after).toContain(kept);
   expect(after).toMatch(/`promote-shop-.*Muster cannot write in #incidents\.$/);
+});
+
+test('a question that fills the screen still fits with a footnote', () => {
+  const streams = new Streams().draft().request().ask();
+  const { text, blocks } = renderRootMessage(streams.operation(), config, streams.now);
+  const buttons = blocks.filter(({ type }) => type === 'actions');
+  const footer = context('`promote-shop-20261120-0315-6016` · plan `0053e65a82c6`, round 2');
+  const full = { text, blocks: [section('a fact\n'.repeat(11 - buttons.length).trim()), ...buttons, footer] };
+
+  const replaced = withFootnote(full, 'Replaces an earlier message.');
+  const warned = withFootnote(replaced, ':warning: Muster cannot write in <#C0INCIDENT>.');
+  const messages = [full, replaced, warned].map((one) => ({ ...one, files: [] }) as unknown as Message);
+  expect(messages.flatMap(messageFaults)).toEqual([]);
+  expect(JSON.stringify(warned)).toContain('plan `0053e65a82c6`, round 2 · :warning: Muster cannot write');
 });
