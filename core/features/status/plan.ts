@@ -5,9 +5,11 @@ import { withManualAdvice } from '../../base/manual-advice.ts';
 import type { Mode } from '../../base/mode.ts';
 import type { Refusal } from '../../base/refusals.ts';
 import type { Result } from '../../base/result.ts';
+import { stripBold } from '../../engine/format/block-kit.ts';
 import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 import { describeSteps } from '../../operations/describe.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { listRollbackAdvice } from '../../slack/messages/partial-outage.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
 
@@ -24,6 +26,8 @@ export interface PlanData {
   readonly choices: readonly PlanChoiceData[];
   /** The names, databases and applications that do not move with it. Absent if readiness has found none. */
   readonly leftBehind?: readonly LeftBehind[];
+  /** What to try before the move. Absent unless Muster sees only the application fail. */
+  readonly advice?: string;
   /** Null if the request would be accepted. */
   readonly refusal: RefusalData | null;
 }
@@ -62,7 +66,14 @@ export function buildPlanData(
     steps: listPlanStepData(plan, app, facts),
   }));
   const leftBehind = choices.value[0]?.facts.leftBehind;
-  return { ...subject, choices: choicesData, ...(leftBehind && { leftBehind }), refusal: null };
+  const [advice] = choices.value.flatMap(listRollbackAdvice).map(stripBold);
+  return {
+    ...subject,
+    choices: choicesData,
+    ...(advice && { advice }),
+    ...(leftBehind && { leftBehind }),
+    refusal: null,
+  };
 }
 
 const listPlanStepData = (plan: Plan, app: ApplicationConfig, facts: PlanChoice['facts']): readonly PlanStepData[] =>

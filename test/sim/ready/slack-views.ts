@@ -35,7 +35,7 @@ export async function readView(team: Team, view: SlackView, wait_s?: number): Pr
 /** Returns the worst verdict in a view's text, or the text if it has none. */
 export function toVerdict(text: string): string {
   if (/NOT ready|NOT READY/.test(text)) return 'not-ready';
-  if (/not known to be ready|: UNKNOWN|: not checked yet/.test(text)) return 'unknown';
+  if (/not known to be ready|is checking whether|: UNKNOWN|: not checked yet/.test(text)) return 'unknown';
   return /(\bis|:) ready\b/.test(text) ? 'ready' : text;
 }
 

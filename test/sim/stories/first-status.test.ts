@@ -19,7 +19,7 @@ test.each([
     expect(await story.look(line)).toMatch(/^(?!.*Checked again).*(is|2) ready to promote/s);
     for (const trouble of troubles) await story.begin(trouble);
     const [first, second] = (await story.look(line)).split('Checked again.');
-    expect(first).toContain('shop is not known to be ready');
+    expect(first).toContain('Muster is checking whether shop can move');
     expect(first).not.toMatch(PROMISE);
     expect(second).toMatch(verdict);
   });

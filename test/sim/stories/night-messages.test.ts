@@ -46,7 +46,7 @@ test('in a partial outage, the promote dialog shows how many checks pass in each
     const dialog = await story.ask('promote shop');
     expect(dialog).toMatch(counts);
     expect(dialog).not.toContain('A switchover needs RDS');
-    expect(dialog).toMatch(/a rollback may be faster.*Health checks:.*Data loss/s);
+    expect(dialog).toMatch(/roll back first.*Health checks:.*Data loss/s);
     await story.wait(0.5);
     expect(story.readSlack()).toMatch(counts);
   });

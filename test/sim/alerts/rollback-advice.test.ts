@@ -1,0 +1,87 @@
+import { expect, test } from 'vitest';
+import { PAST_OUTAGES } from '../../../sandbox/world/past-outages.ts';
+import { TerminalUser } from '../../../sandbox/world/terminal.ts';
+import { buildShape, type Word } from '../stories/shape.ts';
+import { type Story, tellStory } from '../stories/story.ts';
+
+const ADVICE = 'If you just deployed, roll back first. If not, suspect AWS';
+const AURORA: Word[] = ['aurora', 'ecs', 'record'];
+const LAMBDA: Word[] = ['no-db', 'no-compute', 'record', 'table'];
+
+/** Begins the troubles, and returns the text of each view once Muster has paged. */
+async function readViews(story: Story, troubles: readonly string[]) {
+  for (const trouble of troubles) await story.begin(trouble);
+  for (let minute = 0; minute < 8 && story.pages.length === 0; minute += 1) await story.wait(1);
+  await story.wait(0.2);
+
+  const terminal = new TerminalUser(story.world, 'arn:aws:iam::111122223333:user/ana');
+  return {
+    alert: story.readSlack(story.startedAt_ms),
+    page: story.pages.join('\n'),
+    status: await story.look('status shop'),
+    plan: await story.look('plan shop'),
+    statusJson: (await terminal.type('status shop', { json: true })).out,
+    planJson: (await terminal.type('plan shop', { json: true })).out,
+  };
+}
+
+test.each<[string, Word[], string, offer: RegExp]>([
+  ['Aurora', AURORA, 'broken-release', /Open promote/],
+  ['a read replica in the mode drill', ['replica', 'ecs', 'record', 'drill'], 'broken-release', /dr plan shop/],
+  ['the mode observe', [...AURORA, 'observe'], 'broken-release', /dr plan shop/],
+  ['Lambda without a database', LAMBDA, 'broken-release', /Open promote/],
+  ['a share of the requests', AURORA, 'home-answers-500-60-percent', /Open promote/],
+])('every view advises a rollback before the move: %s', async (_, words, trouble, offer) => {
+  const broken = await tellStory(buildShape(words), async (story) => {
+    const views = await readViews(story, [trouble]);
+    for (const [view, text] of Object.entries(views)) expect(text, view).toContain(ADVICE);
+    expect(views.alert.split(ADVICE)[1]).toMatch(offer);
+    expect(views.status).not.toContain('Parts of');
+  });
+  expect(broken).toEqual([]);
+});
+
+test('a release to both regions gets the advice, although no move is offered', async () => {
+  const broken = await tellStory(buildShape(LAMBDA), async (story) => {
+    const views = await readViews(story, ['broken-release', 'standby-answers-500-100-percent']);
+    for (const [view, text] of Object.entries(views)) expect(text, view).toContain(ADVICE);
+    expect(views.alert).toContain('Do not move');
+  });
+  expect(broken).toEqual([]);
+});
+
+test.each<[string, Word[], string[]]>([
+  ['ECS fails too', AURORA, ['broken-release', 'home-ecs-fails']],
+  ['the database is down', AURORA, ['broken-release', 'home-upgrade-fails']],
+  ['the region of an application on Lambda is lost', LAMBDA, ['home-lost']],
+])('no view advises a rollback if %s', async (_, words, troubles) => {
+  const broken = await tellStory(buildShape(words), async (story) => {
+    const views = await readViews(story, troubles);
+    expect(views.page).toContain('shop is down');
+    for (const [view, text] of Object.entries(views)) expect(text, view).not.toContain('roll back');
+  });
+  expect(broken).toEqual([]);
+});
+
+test('the status advises a rollback until the move is approved', async () => {
+  const broken = await tellStory(buildShape(AURORA), async (story) => {
+    await story.begin('broken-release');
+    expect(await story.ask('promote shop')).toContain(ADVICE);
+    const terminal = new TerminalUser(story.world, 'arn:aws:iam::111122223333:user/ana');
+    expect((await terminal.type('status shop')).out).toMatch(/roll\s+back/);
+
+    await story.attendUntil(({ steps }) => steps.has('preflight'));
+    expect((await terminal.type('status shop')).out).toMatch(/^(?!.*roll\s+back).*under\s+way/s);
+  });
+  expect(broken).toEqual([]);
+});
+
+test.each(PAST_OUTAGES.map(({ name }) => name))('no view blames the team for AWS’s outage of %s', async (name) => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
+    const { alert, page, status, plan } = await readViews(story, [`home:${name}`]);
+    expect(page).toMatch(/shop (is down|fails for some users)/);
+    for (const text of [alert, page, status, plan])
+      expect(text.replaceAll(ADVICE, '')).not.toMatch(/roll ?back|deployed|your (release|deployment)/i);
+  });
+  expect(broken).toEqual([]);
+});
