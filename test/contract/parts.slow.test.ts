@@ -31,7 +31,7 @@ test('each test file outside test/sim is in exactly one part', () => {
   expect(byPart.at(-1)).toEqual(['test/infra/privilege.slow.test.ts']);
 });
 
-test('npm test, the core and the four shards together have each scenario test once', () => {
+test('npm test, the core and the shards together have each scenario test once', () => {
   const all = list(PARTS, 'test/sim/');
   expect(new Set(all.map((name) => name.split(' ')[0]))).toEqual(new Set(FILES.filter(isScenarioFile)));
   const [quick = [], core = [], ...shards] = ['quick', 'core', ...SHARDS].map((part) => list([part], 'test/sim/'));
