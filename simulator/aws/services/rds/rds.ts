@@ -76,6 +76,8 @@ export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'>, Pick<Param
   endpointOf(region: string, clusterId: string): string | undefined;
   globalEndpointOf(globalClusterId: string): string | undefined;
   setLag_ms(globalClusterId: string, lag_ms: number): void;
+  /** Stops or resumes replication, as a partition between the regions does. No status changes. */
+  setReplicationStalled(globalClusterId: string, isStalled: boolean): void;
   /** Returns a secondary's actual replication lag, or undefined while it receives no data. */
   lagOf_ms(region: string, clusterId: string): number | undefined;
   writerChanges(globalClusterId?: string): WriterChangeReport[];
@@ -179,6 +181,12 @@ export function createRds(options: RdsOptions): Rds {
     globalEndpointOf: (id) => state.findGlobal(id)?.endpoint,
     setLag_ms: (id, lag_ms) => {
       state.global(id).lag_ms = lag_ms;
+      state.observe();
+    },
+    setReplicationStalled: (id, isStalled) => {
+      // The application may have left its global cluster during the stall.
+      const global = state.findGlobal(id);
+      if (global !== undefined) global.isStalled = isStalled;
       state.observe();
     },
     lagOf_ms: (region, id) => {
