@@ -9,7 +9,7 @@ import { getAge_s } from './stuck.ts';
  * home is lost, because the move continues either way. A switchover also waits for the standby's capacity, because
  * users are still served until then.
  */
-export function findPendingPrerequisite(
+export function findReasonNotDue(
   { operation }: Pick<StepContext, 'operation'>,
   databasePlan: DatabasePlan,
 ): string | undefined {
@@ -37,7 +37,7 @@ const getTimeSinceCallDue_s = (context: StepContext): number =>
 export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
   const { plan, steps } = context.operation;
   const isSwitchoverDue =
-    plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
+    plan.database.method === 'switchover' && findReasonNotDue(context, plan.database) === undefined;
   return isSwitchoverDue && getAge_s(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
     ? findPlannedMoveBlocker(context)
     : undefined;

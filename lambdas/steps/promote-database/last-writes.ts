@@ -14,7 +14,7 @@ import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence
 import { areOtherClientsAccepted } from '../../../core/steps/promote-database/loss-doubt.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { observeBothFences } from '../fence/fence-home.ts';
-import { findPendingPrerequisite } from './before-call.ts';
+import { findReasonNotDue } from './before-call.ts';
 import { findNewestCall } from './calls.ts';
 import { judgeOtherClients } from './other-clients.ts';
 import { escalateIfOutageTooLong, escalateIfStuck, isCallStalled, proposeFallback } from './stuck.ts';
@@ -139,7 +139,7 @@ export function findNeedlessFallbackRound(
     oldRegionTasks === 'stopped' &&
     operation.home.fenceLifted === undefined &&
     findStaleApprovalReason(operation, valid_minutes, now_ms + 1000 * MIN_APPROVAL_REMAINING_S) === undefined &&
-    findPendingPrerequisite(context, plan) === undefined &&
+    findReasonNotDue(context, plan) === undefined &&
     decideIfCallObstructed(observation, oldRegionTasks, undefined, context) === undefined;
   return canCall ? round.round : undefined;
 }
