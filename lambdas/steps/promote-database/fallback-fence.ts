@@ -23,8 +23,11 @@ const needsFenceBeforeCall = ({ operation, state }: Pick<StepContext, 'operation
     (call) => getCallMethod(call) === operation.plan.database.method && call.acceptedAt !== undefined,
   );
 
+export const observeHomeFence = (context: StepContext): Promise<FenceObservation> =>
+  observeFence(getFenceScope(context), context.config, HOME_TIMEOUT_MS);
+
 export const observeFallbackFence = async (context: StepContext): Promise<FenceObservation | undefined> =>
-  needsFenceBeforeCall(context) ? observeFence(getFenceScope(context), context.config, HOME_TIMEOUT_MS) : undefined;
+  needsFenceBeforeCall(context) ? observeHomeFence(context) : undefined;
 
 export const applyFallbackFence = (action: FenceAction, context: StepContext): Promise<void> =>
   applyFenceAction(action, getFenceScope(context), context.config, HOME_TIMEOUT_MS, context.now_ms);

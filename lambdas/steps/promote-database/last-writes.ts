@@ -3,11 +3,11 @@ import { isDenied } from '../../../core/base/observed.ts';
 import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
-import { findStaleApprovalReason } from '../../../core/engine/approvals/freshness.ts';
+import { findStaleApprovalReason, hasGivenUpCall } from '../../../core/engine/approvals/freshness.ts';
 import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { FENCE_STEP_PARTS } from '../../../core/engine/fence/decide.ts';
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/runner/recorded-acts.ts';
 import { formatStoppedRegions } from '../../../core/plan/switches.ts';
 import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
@@ -55,6 +55,15 @@ export function listFenceBrokenEvents(
   if (oldRegionTasks !== 'restarted' || !wasFenced || wasFenceBroken(context.operation)) return [];
   const data = { step: 'promote-database', note: { kind: 'fence-broken' } } as const;
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
+}
+
+/** Returns since when a planned move that needs the old region stopped cannot rely on its fence, or undefined if it can. */
+export function findPlannedFenceLostAt(operation: Operation): string | undefined {
+  if (!needsWritesStopped(operation.plan)) return undefined;
+
+  const verdict = getLatestFenceVerdict(operation);
+  const brokenAt = operation.notes.find(({ note }) => note.kind === 'fence-broken')?.at;
+  return brokenAt ?? (verdict?.fence === 'fenced' ? undefined : verdict?.at);
 }
 
 /** Waits or asks people if this kind of database is not ready for the call. Returns undefined if it is ready. */
@@ -134,6 +143,7 @@ export function findNeedlessFallbackRound(
   const { valid_minutes } = getApprovalRule(operation);
   const canCall =
     findNewestCall(context, 'switchover') === undefined &&
+    !hasGivenUpCall(operation) &&
     // A call that AWS cancelled is repeated only after a person presses Retry.
     context.state?.lastCancellation === undefined &&
     oldRegionTasks === 'stopped' &&

@@ -1,6 +1,7 @@
 import type { Operation } from '../../../core/engine/operation.ts';
 import { MINUTE_MS, type Trouble } from '../../../sandbox/explorer/stage.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
+import type { FaultOf } from '../../../simulator/aws/latency.ts';
 import { buildShape } from '../stories/shape.ts';
 import type { Story } from '../stories/story.ts';
 import { approve } from './steps.ts';
@@ -43,6 +44,16 @@ export const breakHome = (story: Story): Promise<() => void> =>
       return () => app.fail(app.config.home, undefined);
     },
   });
+
+export const refuseCall = (action: string, code: string): Trouble => ({
+  hinders: ['database'],
+  begin: ({ world: { rules } }) => {
+    const refusal = { kind: 'error', code, status: 400, message: 'refused', latency_ms: 800 } as const;
+    const refuse: FaultOf = (call) => (call.action === action ? refusal : undefined);
+    rules.push(refuse);
+    return () => void rules.splice(rules.indexOf(refuse), 1);
+  },
+});
 
 /** Plays an approved promote until its first database call. Returns what ends the fault. */
 export async function promoteInto(story: Story, fault: Trouble): Promise<() => void> {

@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
 import { failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
-import type { Trouble } from '../../../sandbox/explorer/stage.ts';
-import type { FaultOf } from '../../../simulator/aws/latency.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import {
@@ -12,6 +10,7 @@ import {
   getMove,
   IN_STANDBY,
   promoteInto,
+  refuseCall,
   waitUntil,
 } from './failing-call.ts';
 import { approve, approveEach, measureWrites } from './steps.ts';
@@ -21,15 +20,7 @@ import { approve, approveEach, measureWrites } from './steps.ts';
 const WITH_WORKER = buildShape(['aurora-cluster', 'ecs', 'record', 'worker']);
 const ARMED = buildShape(['aurora-cluster', 'ecs', 'stop', 'armed']);
 
-const FAILOVER_REFUSED: Trouble = {
-  hinders: ['database'],
-  begin: ({ world: { rules } }) => {
-    const refusal = { kind: 'error', code: 'InvalidGlobalClusterStateFault', status: 400, message: 'busy' } as const;
-    const refuse: FaultOf = ({ action }) => (action === FAILOVER ? { ...refusal, latency_ms: 800 } : undefined);
-    rules.push(refuse);
-    return () => void rules.splice(rules.indexOf(refuse), 1);
-  },
-};
+const FAILOVER_REFUSED = refuseCall(FAILOVER, 'InvalidGlobalClusterStateFault');
 
 /** Loses home, and lets it return half a minute after the first refusal. Returns what ends the refusals. */
 async function returnDuringRefusals(story: Story): Promise<() => void> {

@@ -1,0 +1,45 @@
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import type { Observed } from '../../../core/base/observed.ts';
+import { decideFence, type FenceDecision } from '../../../core/engine/fence/decide.ts';
+import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
+import { isFencing } from '../../../core/engine/intent.ts';
+import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import { findWritesStoppedAt } from '../../../core/steps/fence/writes-stopped.ts';
+import { doesLossDependOnFence } from '../../../core/steps/promote-database/loss-at-call.ts';
+import { PREFLIGHT_VALID_S } from '../blockers.ts';
+import { getFenceScope } from '../fence/scope.ts';
+import type { Context } from './call-decision.ts';
+import { isCallRetryDue } from './refused.ts';
+import { getAge_s, isAwaitingApproval } from './stuck.ts';
+
+/**
+ * Returns home's state if its tasks may have started again unnoticed. The reconciler keeps the fence only past the
+ * point of no return, so no one watches it before a delayed first try, or between refused tries while people decide.
+ * Reads home only if the approved loss depends on the fence.
+ */
+export async function findFenceBreach(
+  database: Observed<DatabaseObserved> | undefined,
+  context: Context,
+  observeHome: () => Promise<FenceObservation>,
+): Promise<FenceDecision | undefined> {
+  const { operation, now_ms } = context;
+  if (!database?.known || isFencing(operation)) return undefined;
+  if (isAwaitingApproval(context) && !isCallRetryDue(context)) return undefined;
+
+  const stoppedAt = findWritesStoppedAt(operation);
+  if (stoppedAt === undefined || getAge_s(stoppedAt, context) <= PREFLIGHT_VALID_S) return undefined;
+  if (!doesLossDependOnFence(operation, database.value.lag, new Date(now_ms).toISOString())) return undefined;
+
+  const decision = decideFence(await observeHome(), getFenceScope(context));
+  // Silence proves the fence only if it began while the reconciler was watching.
+  const isStillSilent = decision.fence === 'unreachable' && operation.home.fence?.fence === 'unreachable';
+  return isFenceConfirmed(decision.fence) || isStillSilent ? undefined : decision;
+}
+
+/** Records a breach as `unknown`, because the step stops no tasks, and `unreachable` would leave the fence trusted. */
+export function listFenceBreachEvents(breach: FenceDecision | undefined): readonly NewEvent[] {
+  if (breach === undefined) return [];
+
+  const data = { fence: 'unknown', detail: breach.detail, atWork: breach.atWork } as const;
+  return [{ type: 'fence-observed', by: 'step:promote-database', data }];
+}
