@@ -45,4 +45,5 @@ export const HEAVY_UNIT_FILES: readonly string[] = [
   'test/sandbox/world/front-door.test.ts',
   'test/sandbox/world/records.test.ts',
   'test/sandbox/world/seed.test.ts',
+  'test/sequences/two-events.test.ts',
 ];

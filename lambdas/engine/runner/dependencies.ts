@@ -1,12 +1,21 @@
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import type { Topology } from '../../../core/plan/placement/topology.ts';
 import type { Dependencies } from '../dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
+
+/** Checks whether home answers, and where the resolvers lead. */
+export type HomeProbe = (
+  app: ApplicationConfig,
+) => Promise<readonly [Pick<Topology['home'], 'verdict'> & Pick<Topology, 'accessError'>, Topology['traffic']]>;
 
 export interface StepDependencies extends Dependencies {
   readonly getNow_ms: () => number;
   /** Returns a UUID that is impossible to guess. */
   readonly createNonce: () => string;
+  /** Replaces the check before an automatically approved call. The default uses the network. */
+  readonly probeHome?: HomeProbe;
   /** Earlier responses to fall back on when a call fails. If omitted, a poll uses only fresh responses. */
   readonly responseCache?: ResponseCache;
   /** The deadline for an observation, in Unix milliseconds. If omitted, only the Lambda timeout applies. */
