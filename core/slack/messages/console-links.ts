@@ -97,7 +97,7 @@ const LINKS_BY_STEP: Readonly<Partial<Record<StepId, readonly ListLinks[]>>> = {
   'test-record': [listTrafficLinks],
 };
 
-/** Returns the resources that a step works on, in the step's region. Those that its pause names come first. */
+/** Returns the resources that a step works on, in the step's region, in the order in which its pause names them. */
 export function listStepLinks(operation: Operation, { step, region, acts, pause }: StepState): readonly ConsoleLink[] {
   const app = getApprovedApp(operation);
   const call = acts.map(({ act }) => act).findLast((act) => act.kind === 'call-function');
@@ -105,8 +105,9 @@ export function listStepLinks(operation: Operation, { step, region, acts, pause 
   if (app === undefined || pause?.cause === 'question') return [];
   const side = region === app.home || region === app.standby ? region : operation.plan.to;
   const links = (LINKS_BY_STEP[step] ?? [listDatabaseLinks, listServiceLinks]).flatMap((list) => list(app, side));
-  const isNamed = ({ name }: ConsoleLink): boolean => pause?.why.includes(name) === true;
-  return [...links.filter(isNamed), ...links.filter((other) => !isNamed(other))];
+  const why = pause?.why ?? '';
+  const findPosition = ({ name }: ConsoleLink): number => (why.includes(name) ? why.indexOf(name) : why.length);
+  return links.toSorted((a, b) => findPosition(a) - findPosition(b));
 }
 
 /** Returns the links in mrkdwn, at most `maxCount`. Empty without any. */
