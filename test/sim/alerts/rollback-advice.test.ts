@@ -63,12 +63,15 @@ test.each<[string, Word[], string[]]>([
   expect(broken).toEqual([]);
 });
 
-test('the status advises a rollback until the move is approved', async () => {
+test('the alert and the status advise a rollback until the move is approved', async () => {
   const broken = await tellStory(buildShape(AURORA), async (story) => {
     await story.begin('broken-release');
+    await story.wait(2);
     expect(await story.ask('promote shop')).toContain(ADVICE);
     const terminal = new TerminalUser(story.world, 'arn:aws:iam::111122223333:user/ana');
     expect((await terminal.type('status shop')).out).toMatch(/roll\s+back/);
+    await story.wait(1);
+    expect(story.readSlack()).toMatch(/has requested the move.*\n.*roll back first/);
 
     await story.attendUntil(({ steps }) => steps.has('preflight'));
     expect((await terminal.type('status shop')).out).toMatch(/^(?!.*roll\s+back).*under\s+way/s);
