@@ -1,9 +1,16 @@
+import { listFurtherEntrances } from '../base/config/entrances.ts';
 import { isOutage } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
+import { getApprovedApp } from './approvals/terms.ts';
 import type { Operation } from './operation.ts';
 import type { Note } from './runner/notes.ts';
 
 export type EntranceCheck = Extract<Note, { kind: 'entrances-checked' }>;
+
+export function hasFurtherEntrances(operation: Operation): boolean {
+  const app = getApprovedApp(operation);
+  return app !== undefined && listFurtherEntrances(app.traffic).length > 0;
+}
 
 /** Returns what `verify` last recorded of the further entrances. Undefined if none of them ever had a problem. */
 export const findLastEntranceCheck = ({

@@ -64,6 +64,9 @@ export interface PayloadIds {
   readonly nonce?: string;
   /** In a group's confirmation: the round of each member. */
   readonly rounds?: readonly number[];
+  /** True in a confirmation that shows home's recovery. A group's has the indexes of its recovered members instead. */
+  readonly showsRecovery?: true;
+  readonly recovered?: readonly number[];
   readonly step?: StepId;
   /** In a finding's button: the finding's id (core/features/findings/). */
   readonly finding?: string;
@@ -164,7 +167,7 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
   const data = parseJsonObject(json);
   const operation = asString(data?.['operation']);
   if (data === undefined || !canBeOperationId(operation)) return undefined;
-  const { round, rounds, shown: planRevision } = data;
+  const { recovered, round, rounds, shown: planRevision } = data;
   const kind = VOTE_KINDS.find((voteKind) => voteKind === data['kind']);
   const rawStep = asString(data['step']);
   const step = isStepId(rawStep) ? rawStep : undefined;
@@ -176,6 +179,7 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
     value === undefined || (Number.isSafeInteger(value) && Number(value) >= 0);
   if (!isCountOrAbsent(round) || !isCountOrAbsent(planRevision)) return undefined;
   if (rounds !== undefined && !(Array.isArray(rounds) && rounds.every(isCountOrAbsent))) return undefined;
+  if (recovered !== undefined && !(Array.isArray(recovered) && recovered.every(isCountOrAbsent))) return undefined;
   if (data['nonce'] !== undefined && nonce === undefined) return undefined;
   if ((data['kind'] !== undefined && kind === undefined) || (data['step'] !== undefined && step === undefined)) {
     return undefined;
@@ -185,6 +189,8 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
     ...(kind === undefined ? {} : { kind }),
     ...(round === undefined ? {} : { round: Number(round) }),
     ...(rounds === undefined ? {} : { rounds }),
+    ...(data['showsRecovery'] === true ? { showsRecovery: true } : {}),
+    ...(recovered === undefined ? {} : { recovered }),
     ...(step === undefined ? {} : { step }),
     ...(nonce === undefined ? {} : { nonce }),
     ...(findingId === '' ? {} : { finding: findingId }),

@@ -14,6 +14,8 @@ export interface Vote {
   readonly step: StepId | undefined;
   /** The start time of the pause that this vote answers. Undefined if the vote is not about a pause. */
   readonly pausedAt: string | undefined;
+  /** True if the approver's dialog showed that home had recovered. */
+  readonly sawRecovery?: true;
 }
 
 export interface ApprovalRound {
@@ -143,8 +145,17 @@ export function foldVote(event: LedgerEvent, rounds: Rounds): Rounds {
   if (event.type === 'vote' && event.data.choice === 'armed' && !event.data.accepted)
     return updateRound(rounds, event.data.round, { armedHold: { says: event.data.reason ?? '', at: event.at } });
   if (event.type !== 'vote' || !event.data.accepted || event.data.identity === null) return rounds;
-  const { identity, slackUser, choice, reason, step, pausedAt, round, planHash } = event.data;
-  const vote: Vote = { identity, slackUser, choice, at: event.at, reason, step, pausedAt };
+  const { identity, slackUser, choice, reason, step, pausedAt, round, planHash, sawRecovery } = event.data;
+  const vote: Vote = {
+    identity,
+    slackUser,
+    choice,
+    at: event.at,
+    reason,
+    step,
+    pausedAt,
+    ...(sawRecovery && { sawRecovery }),
+  };
   const askedRound = rounds.find((other) => other.round === round);
   if (askedRound === undefined) return rounds;
   // An approval is bound to the plan that the person saw.

@@ -13,6 +13,10 @@ export function listEarlierWaveApplications({ id, request: { group } }: Operatio
     .map(({ application }) => application);
 }
 
+/** Returns the operation's place in its group. A dialog's metadata has no room for the names of all members. */
+export const getMemberIndex = ({ id, request: { group } }: Operation): number =>
+  group?.members.findIndex(({ operation }) => operation === id) ?? -1;
+
 export const isAwaitingWave = (operation: Operation): boolean =>
   operation.request.isWaveReleased !== true && listEarlierWaveApplications(operation).length > 0;
 

@@ -319,6 +319,8 @@ export interface EventData {
     readonly reason?: string;
     /** The hash over each application and plan hash of the group that the person voted on. */
     readonly groupHash?: string;
+    /** True if the approver's dialog showed that home had recovered. Absent before ledger version 12. */
+    readonly sawRecovery?: true;
     readonly accepted: boolean;
     readonly refusal?: string;
     /** The unique id of the button click, so that a duplicate delivery counts as one vote. */

@@ -5,11 +5,13 @@ import { getMoveRules, isWriterMove, leavesOldWriter, needsWritesStopped } from 
 import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/approvals/drafts.ts';
 import { withPendingPlan } from '../../engine/approvals/rounds.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
+import { hasFurtherEntrances } from '../../engine/entrances.ts';
+import { formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
 import { formatExpectedDowntime, quoteFirstSentence } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/groups/group-request.ts';
 import { needsOwnDecision } from '../../engine/groups/groups.ts';
+import { findHomeRecovery } from '../../engine/home-recovery.ts';
 import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatDecisionWarnings } from '../../slack/messages/decision.ts';
@@ -25,6 +27,20 @@ export function toMemberPlan(operation: Operation, config: Config): MemberPlan {
     facts: pending.facts,
     warnings: formatDecisionWarnings(pending, config, 0),
   };
+}
+
+export const hasMemberRecovered = (member: Operation): boolean =>
+  findHomeRecovery(withPendingPlan(member)) !== undefined;
+
+export const RECOVERED_LABEL = ':warning: *Serving users again:*';
+
+/** Returns a line that names the members whose outage has ended. The others may need them to move, so it gives no advice. */
+export function listRecoveryLines(members: readonly Operation[]): readonly string[] {
+  const names = members
+    .filter(hasMemberRecovered)
+    .map((member) => `${member.application}${hasFurtherEntrances(member) ? ' (main entrance)' : ''}`);
+  const shownCount = names.slice(0, 3).join().length > 40 ? 1 : 3;
+  return names.length === 0 ? [] : [`${RECOVERED_LABEL} ${formatList(names, shownCount)}.`];
 }
 
 /** Returns why a plan must be approved separately from its group, or undefined if the group's approval can cover it. */

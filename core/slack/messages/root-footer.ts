@@ -1,6 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { context, type Message, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatMethodClause, formatSlackTime } from '../../engine/format/text.ts';
+import { findHomeRecovery } from '../../engine/home-recovery.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage } from './home-outage.ts';
 import { CUT_EFFECTS_BLOCK_ID } from './pause-effects.ts';
@@ -81,7 +82,9 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
   const hasRequesterApproved = approverIds.includes(requester);
   // With no outage to show, the requester's reason already appears above the buttons, so do not repeat it.
   const isReasonShownAbove =
-    openApproval !== undefined && openApproval.round.why === null && formatHomeOutage(operation) === undefined;
+    openApproval !== undefined &&
+    openApproval.round.why === null &&
+    (formatHomeOutage(operation) ?? findHomeRecovery(operation)) === undefined;
   const reasonSuffix = isReasonShownAbove ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
   return [
     `Requested${hasRequesterApproved ? ' and approved' : ''} by ${formatPersonName(config, requester)}${reasonSuffix}.`,

@@ -6,7 +6,7 @@ import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts'
 import { createVotingContext } from '../../../core/engine/approvals/quorum.ts';
 import { evaluateVote, type VoteEvaluation } from '../../../core/engine/approvals/votes.ts';
 import { formatList } from '../../../core/engine/format/block-kit.ts';
-import { isGroupRound, needsGroupApproval } from '../../../core/engine/groups/groups.ts';
+import { getMemberIndex, isGroupRound, needsGroupApproval } from '../../../core/engine/groups/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
 import { listMembersPausedForWave } from '../../../core/features/groups/state.ts';
@@ -147,7 +147,16 @@ export async function recordGroupVote(
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
   const recordedResults = await runAllToEnd(questions, async ({ member, round, nonce }) => {
-    const vote = { ...incomingVote, operation: member.id, round, nonce, step: getVotedStep(choice), groupHash };
+    const sawRecovery = incomingVote.recovered?.includes(getMemberIndex(member)) === true;
+    const vote = {
+      ...incomingVote,
+      operation: member.id,
+      round,
+      nonce,
+      step: getVotedStep(choice),
+      groupHash,
+      sawRecovery,
+    };
     return { application: member.application, refusal: await recordVote(context, vote, verifyOnce) };
   });
   const results = [

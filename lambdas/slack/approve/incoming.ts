@@ -14,6 +14,9 @@ export interface IncomingVote extends VoteRequest {
   /** In a vote on a group: the round of each member that the confirmation showed, and the hash of their plans. */
   readonly rounds?: readonly number[] | undefined;
   readonly groupHash?: string | undefined;
+  /** Whether the confirmation showed home's recovery. For a group: the indexes of the members for which it did. */
+  readonly sawRecovery?: boolean;
+  readonly recovered?: readonly number[];
 }
 
 /** Returns the vote in a button or a dialog, or undefined if there is none. vote-command.ts reads typed votes. */
@@ -59,6 +62,8 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
     typedConfirmation: CONFIRMATION_FIELDS.map((field) => values[field]).find((input) => input !== undefined),
     click: payload.viewId,
     ...(ids.rounds && { rounds: ids.rounds }),
+    ...(ids.showsRecovery && { sawRecovery: true }),
+    ...(ids.recovered && { recovered: ids.recovered }),
   };
 }
 

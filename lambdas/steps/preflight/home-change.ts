@@ -1,3 +1,4 @@
+import { hasDatabase } from '../../../core/data/kinds.ts';
 import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';
 import { carryOverFindings, describeRecovery, isRecoveryNews } from '../../../core/plan/assessment/recovery.ts';
@@ -9,6 +10,7 @@ import { isHomeUnstoppable } from '../../../core/plan/planned-loss.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
+import { isLaterWaveDown } from '../gate/other-users.ts';
 
 export interface HomeChange {
   readonly why: string;
@@ -22,9 +24,10 @@ export interface HomeChange {
  * so `reobserve` runs only if one check of home suggests such a change.
  */
 export async function findHomeChange(
-  { app, operation }: Pick<StepContext, 'app' | 'operation'>,
+  context: StepContext,
   reobserve: () => Promise<Topology>,
 ): Promise<HomeChange | undefined> {
+  const { app, operation } = context;
   const { facts, home, plan, rounds } = operation;
   const mayAskAboutRecovery = isRecoveryNews(rounds);
   const reliesOnFence = canLoseData(plan) && plan.maxLoss_s !== null && facts.unfenced_s === undefined;
@@ -35,6 +38,7 @@ export async function findHomeChange(
   const mayServe = verdict === 'healthy' || (parts.frontDoor === 'healthy' && parts.database !== 'lost');
   const mayBeUnstoppable =
     verdict === 'impaired' && parts.controlPlane !== 'healthy' && parts.capacity === 'unknown' && reliesOnFence;
+  if (mayServe && !mayBeUnstoppable && (await mustMakeWayForLaterWave(context))) return undefined;
   if (!(mayAskAboutRecovery && mayServe) && !mayBeUnstoppable) return undefined;
   const topology = await reobserve();
   if (topology.accessError !== undefined) return undefined;
@@ -45,4 +49,11 @@ export async function findHomeChange(
   return mayBeUnstoppable && isHomeUnstoppable(app, topology)
     ? { why: `Muster cannot stop ${plan.from} now, so more writes may be lost`, topology }
     : undefined;
+}
+
+/** A new question would hold up a later wave whose users are down. Muster accepts that only if writes may be at stake. */
+async function mustMakeWayForLaterWave(context: StepContext): Promise<boolean> {
+  const { app, operation } = context;
+  const mayHaveData = hasDatabase(app) || operation.facts.data !== undefined || app.steps?.ready !== undefined;
+  return !mayHaveData && operation.facts.verdict !== 'lost' && isLaterWaveDown(context);
 }

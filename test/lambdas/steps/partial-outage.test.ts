@@ -138,7 +138,8 @@ describe('an application without a database', () => {
       ended('switch-listener', 108),
     ]);
     const observeWith = (status: number) => {
-      net.ask = ({ host }) => ({ status: host === STANDBY_IP ? status : 200 });
+      let asked = 0;
+      net.ask = ({ host }) => ({ status: host === STANDBY_IP ? status : ++asked % 2 ? 503 : 200 });
       return withGate(movesUsers, 'health-pages').observe(context);
     };
     expect([await observeWith(503), await observeWith(200)]).toMatchObject([{ gate: 'closed' }, { gate: 'open' }]);
@@ -155,16 +156,46 @@ describe('a home that has recovered since the approval', () => {
   };
   afterEach(() => vi.useRealTimers());
 
-  test('blocks a delayed move when the home region has recovered', async () => {
-    expect(await findAt(200, 4)).toMatchObject({ why: expect.stringContaining('Users are served again') });
+  test.each([110, 200])('blocks the move at second %i, because no approver saw it', async (seconds) => {
+    expect(await findAt(seconds, 4)).toMatchObject({ why: expect.stringContaining('Users are served again') });
   });
 
   test('passing home checks block a move only after a lasting recovery from an outage', async () => {
-    expect([await findAt(110, 4), await findAt(200, 10), await findAt(200, 4, 10)]).toEqual([
-      undefined,
-      undefined,
-      undefined,
+    expect([await findAt(200, 10), await findAt(200, 4, 10)]).toEqual([undefined, undefined]);
+  });
+
+  const listAt = (seconds: number, from: PlanWithFacts, events: Events = [], placement = countedPlacement(10, 10)) =>
+    listObjections(shop(), from, { ...placement, at: later(seconds) }, [ended('scale-out', 105), ...events]);
+  const recordServed = (warning: { writeWarning?: string } = {}) => {
+    const data = { at: later(106), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+    return timed({ type: 'users-observed', by: 'muster:reconciler', data: { ...data, ...warning } }, 106);
+  };
+
+  test('says that its workers are stopped', () => {
+    const stopped = acted('fence', setCapacity('ecs orders', HOME, [0, 0, 2]), 106);
+    expect(listAt(110, planInOutage(shop(), 4, 'healthy'), [stopped])).toEqual([
+      expect.stringContaining('but Muster has stopped its workers. Abort'),
     ]);
+  });
+
+  test('does not count in the first minute if test writes still fail', () => {
+    const [from, events] = [planInOutage(shop(), 0, 'healthy'), [recordServed({ writeWarning: 'HTTP 500' })]];
+    expect([110, 200].map((seconds) => listAt(seconds, from, events).length)).toEqual([0, 1]);
+  });
+
+  test('blocks a forced move whose preflight came too early to see it', () => {
+    expect(listAt(110, planInOutage(shop(), 0))).toEqual([expect.stringContaining('Users are served again')]);
+  });
+
+  test('after a failure of its database, needs the word of RDS or of the reconciler', () => {
+    const { plan, facts } = planInOutage(shop(), 0, 'healthy');
+    const parts = [{ part: 'database', verdict: 'lost', says: 'rebooting', since: later(0) }] as const;
+    const from = { plan, facts: { ...facts, home: { parts, lookedAt: [later(0)] } } };
+    const unread = withRegion(countedPlacement(10, 10), HOME, { cluster: { ...unknown('not queried'), at: later(0) } });
+    const served = [expect.stringContaining('Users are served again')];
+
+    expect(listAt(110, from, [], unread)).toEqual([]);
+    expect([listAt(110, from), listAt(110, from, [recordServed()], unread)]).toEqual([served, served]);
   });
 });
 

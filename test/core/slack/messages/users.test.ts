@@ -116,8 +116,8 @@ test('the message tracks a home that recovers during the approval and is lost ag
     return readable(renderRootMessage(streams.operation(), config, streams.now));
   };
   const back = said('healthy');
-  expect(back).toMatch(/\*Why:\* us-east-1 did not answer at .*\. Users are served in us-east-1\./);
-  expect(back).toContain(':warning: *us-east-1 is healthy again.* Abort if it stays healthy.');
+  expect(back).toMatch(/\*us-east-1 serves users again\* since .*\. Decline, unless you still want to leave it\./);
+  expect(back).not.toMatch(/Why:|Abort if/);
   const gone = said('lost');
   expect(gone).toMatch(/\*Why:\* us-east-1 has not answered since .*\. Users are not served\./);
   expect(gone).not.toContain('again');

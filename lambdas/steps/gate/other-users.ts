@@ -1,0 +1,61 @@
+import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
+import { listEarlierWaveApplications } from '../../../core/engine/groups/groups.ts';
+import { findSeparation, hasMoveBegun } from '../../../core/engine/groups/partner-wait.ts';
+import { findApprovedRound, type Operation } from '../../../core/engine/operation.ts';
+import { listUserObservations } from '../../../core/engine/users.ts';
+import { COUNTED_CHECKS, getChecks } from '../../../core/plan/health/checks.ts';
+import { isOutage } from '../../../core/plan/placement/users.ts';
+import { canChecksShowRecovery } from '../../../core/steps/preflight/recovered-home.ts';
+import { loadGroupOperations } from '../../engine/groups.ts';
+import { loadPartners } from '../../engine/partners.ts';
+import type { StepContext } from '../../engine/runner/step.ts';
+import { sampleHealth } from '../../plan/health-requests.ts';
+import { doesEntranceFailAtHome } from './entrances.ts';
+
+const SAMPLE_OPTIONS = { timeout_ms: 3_000, checkCount: COUNTED_CHECKS };
+
+/**
+ * Returns whether the move is still needed, although home's main entrance has recovered: by the users of a further
+ * entrance, of a later wave, or of an application that shares a database.
+ */
+export async function doOthersNeedMove(context: StepContext): Promise<boolean> {
+  const answers = await Promise.all([
+    doesEntranceFailAtHome(context.app),
+    isLaterWaveDown(context),
+    isPartnerLeaving(context),
+  ]);
+  return answers.includes(true);
+}
+
+function isOutageRecorded(move: Operation): boolean {
+  const users = listUserObservations(move).findLast(({ canWrite }) => canWrite !== 'unknown');
+  const isRunning = move.request.requestedAt !== undefined && move.ended === undefined;
+  return isRunning && users !== undefined && isOutage(users);
+}
+
+/** Confirms each recorded outage, because one rollback may repair several applications, and a record can be a minute late. */
+async function isAnyDown(moves: readonly Operation[]): Promise<boolean> {
+  for (const move of moves.filter(isOutageRecorded)) {
+    const app = getApprovedApp(move);
+    if (app === undefined || !canChecksShowRecovery(move)) return true;
+
+    const { health } = await sampleHealth(app, 'home', SAMPLE_OPTIONS);
+    if (!health.known || getChecks(health.value).ok < COUNTED_CHECKS) return true;
+  }
+  return false;
+}
+
+export async function isLaterWaveDown({ ledger, operation: { application, request } }: StepContext): Promise<boolean> {
+  if (request.group === undefined) return false;
+
+  const members = await loadGroupOperations(ledger, request.group);
+  return isAnyDown(members.filter((member) => listEarlierWaveApplications(member).includes(application)));
+}
+
+async function isPartnerLeaving(context: StepContext): Promise<boolean> {
+  if (findSeparation(context.operation)?.isAhead) return true;
+
+  const partners = await loadPartners(context, context.operation, () => true);
+  const approvedMoves = partners.flatMap(({ move }) => (move && findApprovedRound(move) ? move : []));
+  return approvedMoves.some(hasMoveBegun) || isAnyDown(approvedMoves);
+}
