@@ -36,6 +36,19 @@ test('a move that was planned in an outage does not wait', () =>
     expect(partners.getMove('blog').noReturn).toBeUndefined();
   }));
 
+test('an application that recovers unseen still moves with a partner that is down', () =>
+  playPartners(buildTwoUsers(), async (partners, story) => {
+    const rollBack = await partners.fail('shop', HOME);
+    await partners.fail('blog', HOME);
+    await story.wait(1);
+    await story.ask('promote all');
+    await story.look('approve all', { account: 'U0BO' });
+    rollBack();
+    await story.submit({ account: 'U0BO' });
+    await partners.waitUntil(() => partners.getMove('shop').noReturn, 3);
+    expect(partners.getMove('shop').steps.get('preflight')?.progress).toBeUndefined();
+  }));
+
 test('both partners ask for a forced move if home is lost during the wait', () =>
   playPartners(buildTwoDatabases(), async (partners, story) => {
     const heal = await partners.promoteStalled('shop');

@@ -50,6 +50,14 @@ describe('thirty applications with the longest names', () => {
     expect(message.text.match(/name-\d+/g)).toEqual(['name-7', 'name-29', 'name-28']);
   });
 
+  test('a group request that names recovered members fits the screen', () => {
+    const users = [{ at: now, canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME }] as const;
+    const some = members.map((member, nth) => (nth < 10 ? { ...member, users } : member));
+    const message = renderGroupMessage({ group, members: some, config, now });
+    expect(messageFaults({ ...message, files: [] } as unknown as Message)).toEqual([]);
+    expect(JSON.stringify(message.blocks)).toContain(`*Serving users again:* ${names[0]} and 9 more.`);
+  });
+
   test('a group request counts the unmeasured data stores of all its applications', () => {
     const data = [{ kind: 's3-bucket', name: 'files', loss: 'not-measured', rpo_s: null, how: '' }] as const;
     const withStore = (member: Operation): Operation => ({
