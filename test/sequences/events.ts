@@ -58,6 +58,11 @@ const HOME_EVENTS: readonly WorldEvent[] = [
     apply: change({ home: 'healthy', homeApis: 'ok', isCut: false, hasReturned: true }),
   },
   {
+    name: 'returns-impaired',
+    isPossible: ({ home }) => home === 'lost',
+    apply: change({ home: 'impaired', homeApis: 'refusing', isCut: false, hasReturned: true }),
+  },
+  {
     name: 'returns-briefly',
     isPossible: ({ home }) => home === 'lost',
     apply: async (world, report) => {

@@ -63,8 +63,10 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'last-writes-are-unproven',
     excuses: ['question', 'one-approval'],
     source: ['docs/guides/read-replica.md', 'when users have been down for about ten minutes'],
-    applies: ({ isReplica, isReplicating, metric }, { plan }) =>
-      isReplica && !plan.forced && (metric === 'stopped' || !isReplicating),
+    applies: ({ isReplica, isReplicating, metric, path }, { plan }) =>
+      isReplica &&
+      !plan.forced &&
+      (metric === 'stopped' || !isReplicating || path.includes('tasks-restart') || path.includes('fence-breaks')),
   },
   {
     name: 'facts-are-too-old',

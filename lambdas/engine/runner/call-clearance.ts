@@ -26,7 +26,7 @@ type Clearance = { readonly state: 'cleared' } | HeldCall | { readonly state: 'l
 interface HeldCall {
   readonly state: 'held';
   readonly why: string;
-  readonly awaits: 'home' | 'answer';
+  readonly awaits: 'home' | 'database' | 'answer';
   /** Home's answer to this check, which the ledger does not have yet. */
   readonly homeAnswer?: EventData['home-observed'];
 }
@@ -59,8 +59,8 @@ async function decideClearance(
   changes: readonly StepChange[],
 ): Promise<Clearance> {
   const { operation, now_ms } = context;
-  const [whyHeld] = changes.flatMap((change) => change.whyHeld ?? []);
-  if (whyHeld !== undefined) return { state: 'held', awaits: 'home', why: whyHeld };
+  const { whyHeld, holdAwaits = 'home' } = changes.find((change) => change.whyHeld !== undefined) ?? {};
+  if (whyHeld !== undefined) return { state: 'held', awaits: holdAwaits, why: whyHeld };
 
   const whyEnded =
     findStaleApprovalReason(operation, getApprovalRule(operation).valid_minutes, now_ms) ??

@@ -12,11 +12,11 @@ import { findPlannedFenceLostAt } from './last-writes.ts';
 import { isCallRetriedDuringOffer } from './refused.ts';
 import { getAge_s, isAwaitingApproval } from './stuck.ts';
 
-/** Returns since when the step has made no try, or undefined if it may still be trying. */
+/** Returns when a pause or a question ended the step's tries, or undefined if none has. */
 function findTriesEndedAt(context: Context): string | undefined {
   const { operation, state } = context;
   if (state?.pause !== undefined && !isAskingAboutStall(state)) return state.pause.at;
-  if (!isAwaitingApproval(context) || isCallRetriedDuringOffer(context)) return findStoppedCall(operation)?.at;
+  if (!isAwaitingApproval(context) || isCallRetriedDuringOffer(context)) return undefined;
 
   return [getCurrentRound(operation)?.askedAt, operation.home.fenceLifted?.at, findPlannedFenceLostAt(operation)]
     .filter((at) => at !== undefined)
@@ -34,8 +34,6 @@ export function decideIfTriesEnded(observation: DatabaseObserved, context: Conte
   const endedAt = findTriesEndedAt(context);
   if (endedAt === undefined || getAge_s(endedAt, context) < CALL_EFFECT_VISIBLE_WITHIN_S) return undefined;
 
-  // The runner gives up a lapsed call itself, and asks again in the same poll.
-  if (findStoppedCall(operation)?.kind === 'approval-lapsed') return undefined;
   return { do: 'cancelled', cancelled: call.act, why: 'its last try had no effect', isUnanswered: true };
 }
 
@@ -54,5 +52,8 @@ export function decideIfRetryWaits(
   if (isAbortOpen(operation) || findStoppedCall(operation) !== undefined) return escalateIfCallFails(context);
 
   const decision = createCallDecision(plan, observation, context, undefined);
-  return { ...decision, changes: decision.changes.map((change) => ({ ...change, whyHeld: why })) };
+  return {
+    ...decision,
+    changes: decision.changes.map((change) => ({ ...change, whyHeld: why, holdAwaits: 'database' })),
+  };
 }
