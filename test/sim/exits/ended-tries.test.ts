@@ -113,3 +113,18 @@ test('tasks that restart between refused tries count for the loss', { tags: 'cor
     expect(story.readSlack()).toContain('of writes may be lost now');
   }),
 );
+
+test('a lost home that answers between refused tries counts as writing, because no one fences it', () =>
+  play(AURORA, async (story) => {
+    await loseHome(story);
+    const heal = await promoteInto(story, refuseCall(FAILOVER, 'InvalidGlobalClusterStateFault'));
+    await waitUntil(story, () => listOffers(story).includes('detach'), 5);
+    await story.begin('cloudwatch-fails');
+    await breakHome(story);
+    story.setHomeServes(true);
+
+    await waitUntil(story, () => findStoppedCall(getMove(story)), 3);
+    heal();
+    await story.wait(1);
+    expect(getMove(story).database).toBeUndefined();
+  }));
