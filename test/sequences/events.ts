@@ -108,7 +108,7 @@ const PEOPLE_EVENTS: readonly WorldEvent[] = [
   { name: 'abort', isPossible: (_, operation) => canOfferAbort(operation), apply: requestAbort },
 ];
 
-export const EVENTS: readonly WorldEvent[] = [...PEOPLE_EVENTS, ...HOME_EVENTS, ...AWS_EVENTS];
+const EVENTS: readonly WorldEvent[] = [...PEOPLE_EVENTS, ...HOME_EVENTS, ...AWS_EVENTS];
 
 export function listPossibleEvents(world: World): readonly WorldEvent[] {
   const operation = readOperation(world);

@@ -1,5 +1,4 @@
 import type { Operation } from '../../core/engine/operation.ts';
-import { getNow_ms } from './ledger.ts';
 import { exceedsApproval, type Property } from './properties.ts';
 import type { World } from './world.ts';
 
@@ -26,7 +25,7 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'writes-since-last-check',
     excuses: ['loss-at-try'],
     source: [DATABASES, 'checks home once a minute'],
-    applies: (world) => !exceedsApproval(world, world.wroteUntilLastCheck_s),
+    applies: (world) => !world.wasActiveAtLastCheck && !exceedsApproval(world, world.wroteUntilLastCheck_s),
   },
   {
     name: 'lost-home-writes-unseen',
@@ -67,13 +66,6 @@ export const EXCEPTIONS: readonly Exception[] = [
       isReplica &&
       !plan.forced &&
       (metric === 'stopped' || !isReplicating || path.includes('tasks-restart') || path.includes('fence-breaks')),
-  },
-  {
-    name: 'facts-are-too-old',
-    excuses: ['one-approval'],
-    source: ['docs/reference/configuration.md', 'Maximum age of the approval, and of the facts behind it'],
-    applies: (world, { facts }) =>
-      getNow_ms(world) - Date.parse(facts.observedAt) > world.config.approvals.promote.valid_minutes * 60_000,
   },
   {
     name: 'home-has-returned',

@@ -6,7 +6,7 @@ import { getCurrentUserObservation } from '../../core/engine/users.ts';
 import { HOME } from '../core/fixture.ts';
 import { getNow_ms, readOperation, record, STREAMS } from './ledger.ts';
 import { observeFenceState, observeUsers } from './observations.ts';
-import { stopTasks, type World } from './world.ts';
+import { isHomeWriting, stopTasks, type World } from './world.ts';
 
 const by = 'muster:reconciler';
 /** A ledger that stays silent for much longer counts as an interruption of Muster. */
@@ -16,6 +16,7 @@ const HEARTBEAT_MS = 45_000;
 export function reconcile(world: World): void {
   const operation = readOperation(world);
   world.wroteUntilLastCheck_s = world.wroteUntil_s;
+  world.wasActiveAtLastCheck = world.home !== 'lost' && isHomeWriting(world);
 
   recordPlacement(world, operation);
   if (isFencing(operation)) enforceFence(world, operation);

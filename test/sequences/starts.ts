@@ -6,7 +6,7 @@ import { config, later, opening, planned, shop, vote } from '../core/fixture.ts'
 import { record } from './ledger.ts';
 import { observeFenceState, observeTopology, observeUsers } from './observations.ts';
 import { getPromisedLoss_s } from './people.ts';
-import { advanceWorld, areTasksRunning, NEVER, type World } from './world.ts';
+import { advanceWorld, areTasksRunning, isHomeWriting, NEVER, type World } from './world.ts';
 
 type Situation = Pick<World, 'home'> & Partial<World> & { readonly isArmed?: true };
 
@@ -41,12 +41,21 @@ export interface Start {
   readonly situation: Situation;
 }
 
-export const STARTS: readonly Start[] = Object.entries(SITUATIONS).flatMap(([name, situation]) =>
+const COMBINED_STARTS: readonly Start[] = Object.entries(SITUATIONS).flatMap(([name, situation]) =>
   Object.entries(DELAYS).map(([delay, changes]) => ({
     name: `${name}/${delay}`,
     situation: { ...situation, ...changes },
   })),
 );
+
+const STALLED = { home: 'impaired', isReplicating: false, answer: '5xx' } as const;
+
+export const STARTS: readonly Start[] = [
+  ...COMBINED_STARTS,
+  { name: 'fence-leaks/5xx', situation: { ...STALLED, ...FENCED, doesFenceLeak: true } },
+  // The approval comes a second before the loss reaches its limit.
+  { name: 'slow-approval/5xx', situation: { ...STALLED, homeApis: 'refusing', approvedAt_s: 120 } },
+];
 
 const SCHEDULE = { name: 'shop-reminders', roleName: 'schedules/shop-reminders' };
 const JOB = { kind: 'schedule', name: 'reminders', home: SCHEDULE, standby: SCHEDULE };
@@ -97,6 +106,7 @@ export function createWorld({ name, situation }: Start, trace?: World['trace']):
 
   approveMove(world);
   recordEarlierSteps(world);
+  world.wasActiveAtLastCheck = isHomeWriting(world);
   return world;
 }
 
@@ -109,10 +119,10 @@ function approveMove(world: World): void {
   for (const { event } of opening(plan, { ...facts, users: observeUsers(world) }, armed ? 'Muster' : 'ana', terms))
     record(world, event);
   if (armed) record(world, { type: 'armed-announced', by: 'muster', data: { via: 'page', at: later(1) } });
-  while (world.now_s < APPROVED_AT_S) advanceWorld(world);
+  while (world.now_s < world.approvedAt_s) advanceWorld(world);
 
   const data = { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } } as const;
-  record(world, vote(armed ? 'Muster' : 'bo', armed ? 'armed' : 'approve', APPROVED_AT_S, plan).event, 'vote');
+  record(world, vote(armed ? 'Muster' : 'bo', armed ? 'armed' : 'approve', world.now_s, plan).event, 'vote');
   record(world, { type: 'approval-decided', by: 'muster', data });
   world.approvedLoss_s = armed ? Math.min(armed.maxLoss_s, plan.maxLoss_s ?? NEVER) : getPromisedLoss_s(plan);
 }

@@ -5,7 +5,7 @@ import type { HomeVerdict } from '../../core/plan/placement/home.ts';
 
 export const NEVER = Number.POSITIVE_INFINITY;
 /** A little over 15 s, so that every second poll falls just inside the step's slot for a retry. */
-export const TICK_S = 15.01;
+const TICK_S = 15.01;
 export const TICKS_PER_MINUTE = 4;
 const DRAIN_S = 30;
 
@@ -20,6 +20,8 @@ export interface World {
   readonly doUsersStayHome: boolean;
   /** The step `fence` stops a worker service, but only the reconciler stops a scheduled job before the move. */
   readonly worker?: 'service' | 'job';
+  /** True if a healthy home serves users despite its fence, because muster.yaml lacks a service. */
+  readonly doesFenceLeak?: true;
   readonly streams: Map<Stream, readonly LedgerRecord[]>;
   /** Receives a line for each event and try. */
   readonly trace?: ((line: string) => void) | undefined;
@@ -42,6 +44,8 @@ export interface World {
   wroteUntil_s: number;
   /** `wroteUntil_s` at the reconciler's last run. */
   wroteUntilLastCheck_s: number;
+  /** True if home answered and wrote at that run. */
+  wasActiveAtLastCheck?: boolean;
 
   isReplicating: boolean;
   replicatedUntil_s: number;
@@ -72,14 +76,16 @@ export const areTasksRunning = ({ now_s, tasksStopAt_s }: World): boolean => now
 export const isJobRunning = ({ jobStopsAt_s, now_s, worker }: World): boolean =>
   worker === 'job' && now_s < jobStopsAt_s;
 export const areHomeApisSilent = ({ home, homeApis }: World): boolean => home === 'lost' || homeApis === 'silent';
-export const isHomeAlive = ({ home, isCut }: World): boolean => home !== 'lost' || isCut;
+const isHomeAlive = ({ home, isCut }: World): boolean => home !== 'lost' || isCut;
 
 export const areUsersServed = (world: World): boolean =>
-  world.home === 'healthy' && world.doUsersStayHome && areTasksRunning(world);
+  world.home === 'healthy' && world.doUsersStayHome && (areTasksRunning(world) || world.doesFenceLeak === true);
 
 export const isHomeWriting = (world: World): boolean =>
   isHomeAlive(world) &&
-  (isJobRunning(world) || (areTasksRunning(world) && (world.doUsersStayHome || world.worker === 'service')));
+  (areUsersServed(world) ||
+    isJobRunning(world) ||
+    (areTasksRunning(world) && (world.doUsersStayHome || world.worker === 'service')));
 
 /** How long users of a home that no one can stop go on writing there after the call. */
 const UNSTOPPED_WRITES_S = 120;

@@ -10,7 +10,12 @@ import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/runner/recorded-acts.ts';
 import { formatStoppedRegions } from '../../../core/plan/switches.ts';
-import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
+import {
+  type FenceVerdict,
+  getFenceStepVerdict,
+  getLatestFenceVerdict,
+  wasFenceBroken,
+} from '../../../core/steps/fence/verdict.ts';
 import { areOtherClientsAccepted } from '../../../core/steps/promote-database/loss-doubt.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { observeBothFences } from '../fence/fence-home.ts';
@@ -66,6 +71,20 @@ export function findPlannedFenceLostAt(operation: Operation): string | undefined
   return brokenAt ?? (verdict?.fence === 'fenced' ? undefined : verdict?.at);
 }
 
+/**
+ * Returns the verdict whose time marks the last write. After the first try, the reconciler confirms the fence. That
+ * must not make a retry wait for newer metrics than the first try needed.
+ */
+function getVerdictOnLastWrite(operation: Operation): FenceVerdict | undefined {
+  const { home, rounds } = operation;
+  const stepVerdict = getFenceStepVerdict(operation);
+  // A forced move's step leaves workers running.
+  const wasEverForced = rounds.some(({ decision, plan }) => plan.forced && decision?.outcome === 'approved');
+  const hasHeld = stepVerdict?.fence === 'fenced' && home.fenceStates?.every(({ fence }) => fence === 'fenced');
+
+  return hasHeld && !wasEverForced ? stepVerdict : getLatestFenceVerdict(operation);
+}
+
 /** Waits or asks people if this kind of database is not ready for the call. Returns undefined if it is ready. */
 export function decideIfCallObstructed(
   observation: DatabaseObserved,
@@ -74,7 +93,7 @@ export function decideIfCallObstructed(
   context: Context,
 ): Decision<never, never> | undefined {
   const { plan } = context.operation;
-  const fenceVerdict = getLatestFenceVerdict(context.operation);
+  const fenceVerdict = getVerdictOnLastWrite(context.operation);
   const isFenceBroken = oldRegionTasks === 'restarted' || wasFenceBroken(context.operation);
   const fencedAt = fenceVerdict?.fence === 'fenced' && !isFenceBroken ? fenceVerdict.at : undefined;
   const tasksObstacle = {

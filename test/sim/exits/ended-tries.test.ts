@@ -65,6 +65,17 @@ test('a failing promotion that has to wait for the replica’s lag says so, and 
     await expectAbortToWork(story);
   }));
 
+test('a failing promotion needs no new proof of the last writes when the reconciler confirms the fence', () =>
+  play(REPLICA, async (story) => {
+    const heal = await promoteInto(story, failMoveCalls('500'));
+    await waitUntil(story, () => getMove(story).home.fence, 1.5);
+    await story.wait(0.6);
+    expect(findStoppedCall(getMove(story))).toBeUndefined();
+
+    heal();
+    expect(await waitForOutcome(story, 15)).toBe('succeeded');
+  }));
+
 test('the offer to force a refused promotion stays open when Abort opens beside it', () =>
   play(REPLICA, async (story) => {
     await promoteInto(story, refuseCall('PromoteReadReplica', 'InvalidDBInstanceState'));
