@@ -11,6 +11,8 @@ import { secondsSince } from './waiting.ts';
 
 /** The reconciler checks users every minute, so two checks must have failed. */
 const MIN_OUTAGE_S = 90;
+/** If people approved the move for an outage that has come back, the gate's own check is the second one. */
+const MIN_RELAPSE_S = 20;
 /** The fault that paused a step may have stopped the reconciler too, and home may have recovered unseen. */
 const MAX_OBSERVATION_AGE_S = 90;
 /** The rest of the approval's life is for the steps up to the point of no return, which may stop all users. */
@@ -55,8 +57,11 @@ export function mayResume(move: Operation, state: StepState, now_ms: number): bo
   const isObservationRecent = [move.home.checkedAt, listUserObservations(move).at(-1)?.at].some(
     (at) => at !== undefined && secondsSince(at, now_ms) <= MAX_OBSERVATION_AGE_S,
   );
+  const isRelapse = state.pause?.cause === 'gate' && listUserObservations(move).slice(0, 1).some(isOutage);
+  const minOutage_s = isRelapse ? MIN_RELAPSE_S : MIN_OUTAGE_S;
+
   return (
-    isObservationRecent && (doUsersDependOnTarget(move) || secondsSince(findOutageStart(move), now_ms) >= MIN_OUTAGE_S)
+    isObservationRecent && (doUsersDependOnTarget(move) || secondsSince(findOutageStart(move), now_ms) >= minOutage_s)
   );
 }
 

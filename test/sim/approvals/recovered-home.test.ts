@@ -193,8 +193,8 @@ describe('a home that fails again', () => {
       expect(story.findOpenOperation()?.steps.get('preflight')?.pause?.why).toContain(OBJECTION);
 
       await story.wait(2);
-      // The reconciler checks once a minute, a pause ends after 90 seconds of outage, and the step then checks again.
-      expect(await measureRelapse_s(story)).toBeLessThanOrEqual(60 + 90 + 15);
+      // The reconciler checks once a minute, the pause ends 20 seconds later, and the step then checks again.
+      expect(await measureRelapse_s(story)).toBeLessThanOrEqual(60 + 20 + 15);
     }));
 
   test('gets no advice to decline at its next recovery', () =>
