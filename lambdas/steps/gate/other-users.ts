@@ -1,3 +1,4 @@
+import { omitRateLimited } from '../../../core/aws/answer-meaning.ts';
 import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import { listEarlierWaveApplications } from '../../../core/engine/groups/groups.ts';
 import { findSeparation, hasMoveBegun } from '../../../core/engine/groups/partner-wait.ts';
@@ -29,7 +30,7 @@ export async function doOthersNeedMove(context: StepContext): Promise<boolean> {
 
 function isOutageRecorded(move: Operation): boolean {
   const users = listUserObservations(move).findLast(({ canWrite }) => canWrite !== 'unknown');
-  const isRunning = move.request.requestedAt !== undefined && move.ended === undefined;
+  const isRunning = move.request.requestedAt !== undefined && (move.ended ?? move.abort) === undefined;
   return isRunning && users !== undefined && isOutage(users);
 }
 
@@ -39,8 +40,8 @@ async function isAnyDown(moves: readonly Operation[]): Promise<boolean> {
     const app = getApprovedApp(move);
     if (app === undefined || !canChecksShowRecovery(move)) return true;
 
-    const { health } = await sampleHealth(app, 'home', SAMPLE_OPTIONS);
-    if (!health.known || getChecks(health.value).ok < COUNTED_CHECKS) return true;
+    const { health, replies } = await sampleHealth(app, 'home', SAMPLE_OPTIONS);
+    if (!health.known || getChecks(health.value).ok < Math.max(1, omitRateLimited(replies).length)) return true;
   }
   return false;
 }
