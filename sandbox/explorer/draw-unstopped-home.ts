@@ -9,13 +9,14 @@ import { PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.t
 export function withUnstoppedHome(random: Random, run: Run, isPossible: (what: string) => boolean): Run {
   if (run.acts[0]?.operation !== 'move' || !isPossible('cut') || random.next() >= 1 / 12) return run;
 
-  const stall = pick(random, ['cut', 'cut', 'replication-stalls']);
+  const isReplica = 'replica' in run.setup;
+  const stall = pick(random, ['cut', 'cut', isReplica ? 'replica-breaks' : 'replication-stalls']);
   const troubles: PlannedTrouble[] = [
     { ...PLAIN_TROUBLE, what: 'home-fails-60-percent', lasts_min: 25 },
     { what: 'home-changes-fail', at: 'asked', after_s: 0, lasts_min: pick(random, [2, 8, 8]) },
     { what: 'move-call-fails', at: 'preflight', after_s: 0, lasts_min: pick(random, [8, 12]) },
     { what: stall, at: 'promote-database', after_s: pick(random, [30, 120]), lasts_min: 15 },
   ];
-  const method = 'replica' in run.setup ? 'detach' : 'failover';
-  return { ...run, acts: [{ ...PLAIN_ACT, method, notice_min: 3, approve_min: pick(random, [0, 3]), troubles }] };
+  const approve_min = pick(random, [0, 3]);
+  return { ...run, acts: [{ ...PLAIN_ACT, method: 'failover', notice_min: 3, approve_min, troubles }] };
 }

@@ -1,5 +1,6 @@
 import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { type FenceState, isFenceConfirmed } from '../../engine/fence/observation.ts';
+import { isFencing } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import { getFenceStepVerdict, isStopLeftToPeople } from './verdict.ts';
@@ -10,10 +11,11 @@ export const canWriteIn = ({ canWrite, regions }: UsersObserved, region: string)
 /** Returns the checks that cover everything that writes at home, since home was last restored. Oldest first. */
 function listFenceChecks(operation: Operation): readonly { readonly at: string; readonly fence: FenceState }[] {
   const { fenceStates = [], openedAt = '' } = operation.home;
-  // In a forced move, the step leaves crons and consumers running. The reconciler stops them.
+  // In a forced move, the step leaves crons and consumers running. Only the reconciler stops and watches them.
   const hasWorkers = (getApprovedApp(operation)?.workers ?? []).length > 0;
-  const stepVerdict = hasWorkers ? undefined : getFenceStepVerdict(operation);
+  if (hasWorkers && !isFencing(operation)) return [];
 
+  const stepVerdict = hasWorkers ? undefined : getFenceStepVerdict(operation);
   return [...(stepVerdict === undefined ? [] : [stepVerdict]), ...fenceStates]
     .filter(({ at }) => at > openedAt)
     .toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at));

@@ -30,10 +30,16 @@ export async function findFenceBreach(
   if (stoppedAt === undefined || getAge_s(stoppedAt, context) <= PREFLIGHT_VALID_S) return undefined;
   if (!doesLossDependOnFence(operation, database.value.lag, new Date(now_ms).toISOString())) return undefined;
 
-  const decision = decideFence(await observeHome(), getFenceScope(context));
-  // Silence proves the fence only if it began while the reconciler was watching.
-  const isStillSilent = decision.fence === 'unreachable' && operation.home.fence?.fence === 'unreachable';
-  return isFenceConfirmed(decision.fence) || isStillSilent ? undefined : decision;
+  const check = async (): Promise<FenceDecision | undefined> => {
+    const decision = decideFence(await observeHome(), getFenceScope(context));
+    // Silence proves the fence only if it began while the reconciler was watching.
+    const isStillSilent = decision.fence === 'unreachable' && operation.home.fence?.fence === 'unreachable';
+    return isFenceConfirmed(decision.fence) || isStillSilent ? undefined : decision;
+  };
+
+  // A breach costs another approval, so a read that has merely failed is repeated.
+  const breach = await check();
+  return breach === undefined || breach.fence === 'draining' ? breach : check();
 }
 
 /** Records a breach as `unknown`, because the step stops no tasks, and `unreachable` would leave the fence trusted. */

@@ -10,6 +10,7 @@ import {
   FAILOVER,
   getMove,
   listOffers,
+  REPLICA,
   typeInTerminal,
   waitForOutcome,
   waitUntil,
@@ -68,6 +69,22 @@ describe('the loss counts until home has stopped writing', () => {
       expect(getMove(story).home.lastObservation?.verdict).toBe('lost');
       expect(story.history.at(-1)?.committedIn).toContain(story.app.config.home);
     });
+    expect(broken).toEqual([]);
+  });
+
+  test('a MySQL replica’s lag of 0 proves nothing once home is cut off', async () => {
+    const broken = await tellStory(
+      REPLICA,
+      async (story) => {
+        await story.begin('home-changes-fail');
+        await forceIntoErrors(story);
+        await story.begin('cut');
+
+        await waitUntil(story, () => getMove(story).rounds.at(-1)?.isRenewal, 6);
+        expect(story.readSlack()).toContain('of writes may be lost now');
+      },
+      { setup: { replica: 'mysql' } },
+    );
     expect(broken).toEqual([]);
   });
 

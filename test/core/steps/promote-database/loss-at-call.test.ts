@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unknown } from '../../../../core/base/observed.ts';
+import { known, unknown } from '../../../../core/base/observed.ts';
 import type { FenceState } from '../../../../core/engine/fence/observation.ts';
 import { findWritesStoppedAt } from '../../../../core/steps/fence/writes-stopped.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
@@ -47,4 +47,23 @@ test('the loss counts from the last proof of replication until a late fence', ()
 
 test('a late fence does not erase the writes of a lost home that has returned', () => {
   expect(judge([UNFENCED, TRIED, seen('unknown', 200), seen('fenced', 900)], 'lost')).toContain('may be lost');
+});
+
+test('a replica’s lag of 0 proves nothing while home is silent', () => {
+  const lag = known({ lag_ms: 0, newest_ms: 0, age_s: 70 });
+  const silence = timed({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 200);
+  const judgeAfter = (events: History) =>
+    findExcessLossAtCall(buildMove([UNFENCED, TRIED, ...events]), lag, later(900));
+
+  expect([[], [silence]].map(judgeAfter)).toEqual([undefined, expect.stringContaining('may be lost')]);
+});
+
+test('stopped workers stay stopped only while the reconciler watches them', () => {
+  const move = buildMove([FENCED, TRIED, seen('fenced', 200)]);
+  const { terms } = move.request;
+  const request = { ...move.request, terms: { ...terms, app: { ...terms.app, workers: [{} as never] } } };
+  const noReturn = { how: 'called', act: FAILOVER, at: later(120) } as const;
+
+  expect(findWritesStoppedAt({ ...move, request, noReturn })).toBe(later(200));
+  expect(findWritesStoppedAt({ ...move, request, noReturn: undefined })).toBeUndefined();
 });
