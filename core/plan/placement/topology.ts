@@ -108,6 +108,8 @@ export interface Topology {
   readonly lastMove?:
     | { readonly to: string; readonly hasRecordsLeft: boolean; readonly switchBefore?: string }
     | undefined;
+  /** The record sets as the promote found them, from the ledger. Absent if the plan does not need them. */
+  readonly formerRecordSets?: readonly RecordSetSummary[];
   /** Whether `verify` has written since a detach, from the ledger. Absent if the plan does not need it. */
   readonly isEndpointVerified?: boolean;
   /**
