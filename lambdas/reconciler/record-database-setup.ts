@@ -1,5 +1,4 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
-import { mayDeleteDatabase } from '../../core/base/mode.ts';
 import { isApplicationDue } from '../../core/base/turns.ts';
 import { findIntendedRegion } from '../../core/engine/intent.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
@@ -27,8 +26,7 @@ export async function recordDatabaseSetup(
   const { shape } = cluster;
   // Keep the last record while people may be deleting the database by hand. They remove its protection and instances
   // one by one, and the recreated database must have them all.
-  const mayBeHalfDeleted =
-    !mayDeleteDatabase(app) && cluster.memberOf === undefined && findIntendedRegion(operations) === app.standby;
+  const mayBeHalfDeleted = cluster.memberOf === undefined && findIntendedRegion(operations) === app.standby;
   await ledger.append(ledger.shape(name), (records) => {
     const lastEvent = records.at(-1)?.event;
     if (mayBeHalfDeleted && lastEvent !== undefined) return undefined;

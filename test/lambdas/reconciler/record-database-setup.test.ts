@@ -57,11 +57,12 @@ test('does not record the database’s settings while an operation is running', 
   expect(await recorded([[cluster('available'), INSTANCES]], { events: [] })).toEqual([]);
 });
 
-test('with `mayDelete: false`, does not record that deletion protection was turned off', async () => {
+test('does not record that people turned off the deletion protection of an old database', async () => {
   const looks = [true, false].map(
     (DeletionProtection) => [cluster('available', { DeletionProtection }), INSTANCES] as const,
   );
   const events = [end('succeeded', 400)];
-  expect(await recorded(looks, { events })).toHaveLength(2);
+  expect(await recorded(looks)).toHaveLength(2);
+  expect(await recorded(looks, { events })).toHaveLength(1);
   expect(await recorded(looks, { events, mayDelete: false })).toHaveLength(1);
 });
