@@ -1,6 +1,8 @@
 import { type Act, isSameAct } from '../../core/aws/acts.ts';
+import { formatStopAdvice } from '../../core/base/controllers.ts';
 import type { FenceChange } from '../../core/engine/fence/decide.ts';
 import { isFenceConfirmed } from '../../core/engine/fence/observation.ts';
+import { isFencing } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { describeUndoneChange } from '../../core/engine/set-back.ts';
 import { getPreviousCapacity } from '../../core/engine/undo.ts';
@@ -59,10 +61,20 @@ export function describeUndoneFence(
         earlier.capacity.min === undefined,
     );
 
-  return changes
+  const [undoneText] = changes
     .filter(({ act }) => wasSeenStopped(act) || wasAccepted(act))
     .map((change) => (wasMinimumMissed(change) ? { ...change, mayKeepMinimum: true } : change))
-    .flatMap((change) => describeUndoneChange(change, operation) ?? [])[0];
+    .flatMap((change) => describeUndoneChange(change, operation) ?? []);
+  // Only the reconciler's own verdict proves that the rules, schedules and mappings were off.
+  const wereWorkersOff = wasConfirmed && verdict.isFromReconciler && isFencing(operation);
+  return undoneText ?? (wereWorkersOff ? describeRestartedWorker(changes, operation.plan.from) : undefined);
+}
+
+function describeRestartedWorker(changes: readonly FenceChange[], region: string): string | undefined {
+  const [name] = changes.flatMap(({ act }) =>
+    act.kind === 'disable-worker' && act.region === region ? act.worker.name : [],
+  );
+  return name && `the worker ${name} in ${region} was switched on again. ${formatStopAdvice(undefined)}`;
 }
 
 export const reportUndoneFence = ({ id }: Operation, says: string, { ledger }: ReconcilerDependencies): Promise<void> =>

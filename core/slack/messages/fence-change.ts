@@ -1,6 +1,9 @@
 import type { FenceState } from '../../engine/fence/observation.ts';
+import { formatActOfPlan } from '../../engine/format/acts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { formatFenceWayOut, formatMoveBack, WORKER_WAY_OUT } from './way-out.ts';
 
 type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;
 
@@ -13,6 +16,23 @@ const FENCE_TEXTS = {
 } as const satisfies Record<FenceState, string>;
 
 const FLAP_WINDOW_MS = 30 * 60_000;
+
+/** Returns the thread's line about a change of the reconciler. It may undo a person's, so the line names the way out. */
+export function formatFenceAct(
+  { at, data }: Extract<LedgerEvent, { type: 'fence-acting' }>,
+  operation: Operation,
+): string {
+  const { ended, plan } = operation;
+  const actText = quoteText(formatActOfPlan(data.act, plan), 300);
+  if (data.runsTwice)
+    return `*A worker runs in both regions, or away from the application.* Muster stops it: ${actText}. ${WORKER_WAY_OUT}`;
+
+  const isRecord = data.change.resource.kind === 'record';
+  const line = `Muster keeps ${isRecord ? `users away from ${plan.from}` : `${plan.from} fenced`}: ${actText}`;
+  // Muster refuses both commands while the move runs.
+  if (ended === undefined || at < ended.at) return line;
+  return `${line}. ${isRecord ? formatMoveBack(operation) : formatFenceWayOut(operation)}`;
+}
 
 /** Returns the thread's line about the fence of `region`, or undefined if the fence's state is only flapping. */
 export const formatFenceChange = (

@@ -42,6 +42,7 @@ test('Muster names Argo CD as the cause when it reverts the standby’s replica 
     await story.attendUntil(({ steps }) => steps.has('scale-out'));
     await story.wait(1.5);
     expect(story.pages.at(-1)).toContain('web in us-west-2 was set back from 6 to 1. It is managed by Argo CD');
+    expect(story.readSlack()).toContain('If you want it to stop, abort the move or stop its execution');
     stopArgo();
     await story.wait(6);
     expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
