@@ -3,6 +3,7 @@ import { refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import type { Plan, PlanResult } from './plan.ts';
+import { findUncopiedLoss } from './uncopied-database.ts';
 
 /**
  * What an operation means to people: a real move, a move of users for practice, or a check of the standby that moves no
@@ -33,7 +34,10 @@ export const getRunModeRules = (plan: Plan): (typeof RUN_MODE_RULES)[RunMode] =>
 export function markAsLiveDrill(result: PlanResult): PlanResult {
   if (!result.ok) return result;
   const { plan, facts } = result.value;
-  const obstacle = facts.alert === undefined ? facts.stay : `${plan.application} has an open alert`;
+  const obstacle =
+    facts.alert === undefined
+      ? (findUncopiedLoss(result.value) ?? facts.stay)
+      : `${plan.application} has an open alert`;
   if (facts.verdict === 'healthy' && obstacle === undefined && !plan.forced && getMoveRules(plan).isLossless) {
     return ok({ plan: { ...plan, drill: { isLive: true } }, facts });
   }

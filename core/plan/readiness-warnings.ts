@@ -1,11 +1,16 @@
 import { ok } from '../base/result.ts';
 import type { Topology } from './placement/topology.ts';
-import { isMove, type PlanResult } from './plan.ts';
+import { isMove, isMoveFromHome, type PlanResult } from './plan.ts';
 
-/** Adds readiness's warnings about the zone's delegation and about workers to a move. The plan and its hash stay the same. Pure. */
+/** Adds readiness's warnings about the zone's delegation, workers and home's database to a move. Its hash stays the same. Pure. */
 export function withReadinessWarnings(result: PlanResult, { earlier }: Topology): PlanResult {
-  const { delegationWarning, replayWarning } = earlier ?? {};
-  const added = [delegationWarning, replayWarning].flatMap((what) =>
+  const { delegationWarning, replayWarning, uncopiedDatabase } = earlier ?? {};
+  // A promote states this finding as its loss.
+  const databaseWarning =
+    result.ok && !isMoveFromHome(result.value.plan) && uncopiedDatabase !== undefined
+      ? `home’s services use the database ${uncopiedDatabase}, which does not get the standby’s writes`
+      : undefined;
+  const added = [databaseWarning, delegationWarning, replayWarning].flatMap((what) =>
     what === undefined ? [] : `${what.replace(/^./, (letter) => letter.toUpperCase())}.`,
   );
   if (!result.ok || !isMove(result.value.plan) || added.length === 0) return result;
@@ -16,6 +21,7 @@ export function withReadinessWarnings(result: PlanResult, { earlier }: Topology)
     ...facts.earlier,
     ...(delegationWarning && { delegationWarning }),
     ...(replayWarning && { replayWarning }),
+    ...(uncopiedDatabase && { uncopiedDatabase }),
   };
   return ok({ plan, facts: { ...facts, earlier: kept, warnings, notices: [...facts.notices, ...added] } });
 }

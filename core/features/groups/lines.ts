@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { known } from '../../base/observed.ts';
 import { formatCount } from '../../base/units.ts';
-import { getMoveRules, isWriterMove, leavesOldWriter, needsWritesStopped } from '../../data/kinds.ts';
+import { getMoveRules, isWriterMove, leavesOldWriter } from '../../data/kinds.ts';
 import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/approvals/drafts.ts';
 import { withPendingPlan } from '../../engine/approvals/rounds.ts';
@@ -57,7 +57,7 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
  * writes, but whose other data is not measured, ranks just above zero.
  */
 function rankLoss({ plan, facts }: MemberPlan): number {
-  if (needsWritesStopped(plan) && !facts.expectedLoss_s.known) return Number.MAX_VALUE;
+  if (plan.database.method === 'switchover' && !facts.expectedLoss_s.known) return Number.MAX_VALUE;
   const { isLossless, losslessReason } = getMoveRules(plan);
   const largestLoss_s = getLargestLoss_s(isLossless ? known(0) : facts.expectedLoss_s, facts.data);
   if (largestLoss_s.known) return losslessReason === null && facts.data === undefined ? 0.5 : largestLoss_s.value;

@@ -3,6 +3,7 @@ import { keepsOldWriterRunning, needsWritesStopped } from '../../data/kinds.ts';
 import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getPreviousCapacity } from '../../engine/undo.ts';
+import { findUncopiedLoss } from '../../plan/uncopied-database.ts';
 
 /**
  * Returns whether a person skipped the pause about other database clients. Skipping the check of whether the move will
@@ -34,6 +35,8 @@ function mayTargetHaveRunEarly({ steps }: Operation): boolean {
 /** Returns why Muster's own switchover may have lost writes, although it waited for all writes made before the fence. */
 export function findSwitchoverLossDoubt(operation: Operation): string | undefined {
   const { facts, plan } = operation;
+  const uncopiedReason = findUncopiedLoss(operation);
+  if (uncopiedReason !== undefined) return uncopiedReason;
   if (!needsWritesStopped(plan) && !(plan.database.method === 'adopt' && keepsOldWriterRunning(plan))) return undefined;
   if (areOtherClientsAccepted(operation)) return 'other clients may have written to the old database';
   if (!facts.expectedLoss_s.known) return facts.expectedLoss_s.why;

@@ -91,6 +91,8 @@ test('every readiness check has a test case with a broken standby', () => {
       'standby-write',
       // test/sim/stories/global-tables.test.ts follows this warning to the approvers.
       'stream-workers',
+      // test/sim/data/restored-database.test.ts follows this failure through every view.
+      'home-database',
       // It asks only public DNS: test/core/traffic/manual/checks.test.ts.
       'public-names',
       ...DELETIONS.flatMap(({ checks }) => Object.values(checks)),
