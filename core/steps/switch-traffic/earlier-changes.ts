@@ -12,7 +12,7 @@ import { requireZone, type ZoneTraffic } from '../../base/config/traffic-zone.ts
 import { getApprovedAppOr } from '../../engine/approvals/terms.ts';
 import { isSuccessfulMove } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getTrafficRules } from '../kinds.ts';
+import { getTrafficRules } from '../../traffic/kinds.ts';
 
 export const isSuccessfulReturn = (operation: Operation, { home }: ApplicationConfig): boolean =>
   isSuccessfulMove(operation) && operation.plan.to === home;

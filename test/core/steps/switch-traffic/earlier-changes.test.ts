@@ -4,7 +4,7 @@ import { type RecordSet, summarizeRecordSet } from '../../../../core/aws/record-
 import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../../../core/base/side.ts';
 import { listFormerTargetWarnings } from '../../../../core/plan/former-targets.ts';
-import { listChangesToUndo, listFormerRecordSets } from '../../../../core/traffic/record/earlier-changes.ts';
+import { listChangesToUndo, listFormerRecordSets } from '../../../../core/steps/switch-traffic/earlier-changes.ts';
 import { operationWith } from '../../../lambdas/reconciler/operations.ts';
 import { acted } from '../../../lambdas/steps/fixture.ts';
 import { END, resource } from '../../acts.ts';
