@@ -63,3 +63,6 @@ export interface FailedAdjustment extends Omit<Adjustment, 'value'> {
   readonly value?: unknown;
   readonly why: FailureCause | { readonly code: 'in-use'; readonly operation: string };
 }
+
+/** Returns whether a rollback has left this capacity running, because people may need it for a move by hand. */
+export const isKept = ({ why }: FailedAdjustment): boolean => why.code === 'kept';

@@ -85,7 +85,7 @@ export function formatDeadExecution(operation: Operation, status: string, cause:
   const endText = `Muster stopped half way: the execution in AWS ended as ${status}${cause === undefined || cause === '' ? '' : ` (${shortenKeepingCause(cause, 200)})`}`;
   const consequence =
     operation.noReturn === undefined
-      ? formatRollbackPromise(operation)
+      ? formatRollbackPromise(operation, 'failed')
       : `Nothing is rolled back, because it is past the point of no return (${formatNoReturnCause(operation.noReturn)})`;
   const command = formatRepeatCommand(operation.plan);
   return [endText, consequence, command && `To try again: \`${command}\``].filter(Boolean).join('. ');

@@ -1,10 +1,12 @@
 import { getApprovedApp } from '../approvals/terms.ts';
+import { withKeepRules } from '../kept-capacity.ts';
+import type { OperationOutcome } from '../ledger/ledger.ts';
 import type { Operation } from '../operation.ts';
 import { getStepRules } from '../runner/steps.ts';
 import { planRollback } from '../undo.ts';
 
 /** Returns what Muster rolls back if the operation ends before its point of no return, or undefined if there is nothing. */
-export function formatRollbackPromise(operation: Operation): string | undefined {
+export function formatRollbackPromise(operation: Operation, outcome: OperationOutcome): string | undefined {
   const changedSteps = [...operation.steps.values()].filter(
     ({ step, acts }) => getStepRules(step).isRolledBack && acts.length > 0,
   );
@@ -13,7 +15,10 @@ export function formatRollbackPromise(operation: Operation): string | undefined 
   const settings = app === undefined ? [] : planRollback(operation, app);
   if (settings.length > 0 && settings.every(({ role }) => role === 'shared'))
     return 'Muster restores the minimum that it raised, so that scaling can lower the count';
-  return changedSteps.every(({ step }) => step === 'prewarm' || step === 'scale-out')
+
+  const promise = changedSteps.every(({ step }) => step === 'prewarm' || step === 'scale-out')
     ? 'Muster restores the capacity that it changed'
     : 'Muster restores the settings that it changed';
+  const mayKeep = withKeepRules(settings, operation, outcome).some(({ keep }) => keep?.isKeptInOutage);
+  return mayKeep ? `${promise}. Serving capacity stays if users are down or someone has raised it` : promise;
 }

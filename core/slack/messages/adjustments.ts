@@ -1,6 +1,6 @@
-import type { Adjustments, FailedAdjustment } from '../../aws/changes.ts';
+import { type Adjustments, type FailedAdjustment, isKept } from '../../aws/changes.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import { formatAdjustment, formatFailedAdjustment } from '../../engine/format/resources.ts';
+import { formatAdjustment, formatFailedAdjustment, formatResource } from '../../engine/format/resources.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
 
 export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => why.code === 'in-use';
@@ -15,7 +15,15 @@ export const needsRepairByHand = (adjustment: FailedAdjustment): boolean =>
 /** Returns the thread's line on which changes were rolled back, and which were not. */
 export function formatRollback({ done, left }: Adjustments): string {
   const doneText = done.length === 0 ? 'Nothing was rolled back' : `Rolled back: ${formatDoneAdjustments(done)}`;
-  return `${doneText}.${formatFailedAdjustments(left, 'NOT rolled back')}`;
+  const failed = left.filter((adjustment) => !isKept(adjustment));
+  return `${doneText}.${formatFailedAdjustments(failed, 'NOT rolled back')}${formatKeptCapacity(left.filter(isKept))}`;
+}
+
+function formatKeptCapacity(kept: Adjustments['left']): string {
+  const [first] = kept;
+  if (first === undefined || !('says' in first.why)) return '';
+  const names = kept.map(({ resource }) => quoteText(formatResource(resource), 300)).join(', ');
+  return ` *Kept in ${first.region}, in case you move by hand:* ${names}. ${quoteText(first.why.says, 300)}.`;
 }
 
 /** Returns the thread's line on the scale-in of `region` after `bake_minutes`, including changes that could not be made. */

@@ -1,0 +1,48 @@
+import type { Capacity } from '../aws/capacity.ts';
+import { type Change, isKept } from '../aws/changes.ts';
+import { getResourceKey } from '../base/resources.ts';
+import type { OperationOutcome } from './ledger/ledger.ts';
+import type { Operation } from './operation.ts';
+import { type DesiredSetting, getPreviousCapacity, listAllActs } from './undo.ts';
+
+/**
+ * Marks the capacity of a promote that people may need for a move by hand: serving tasks, a custom step's capacity and
+ * the added database instance. Workers are always stopped. Pure.
+ */
+export function withKeepRules(
+  settings: readonly DesiredSetting[],
+  operation: Operation,
+  outcome: OperationOutcome | undefined,
+): readonly DesiredSetting[] {
+  const { ended, plan, rollback } = operation;
+  if (plan.kind !== 'promote') return settings;
+
+  const rule = {
+    // A decline is a decision to stay, and an expired request has had its `prewarmKept_minutes`.
+    isKeptInOutage: outcome === 'aborted' || outcome === 'failed',
+    isOutagePresumed: plan.forced,
+    keptSince: rollback?.left.some(isKept) ? ended?.at : undefined,
+  };
+  const listOwnCounts = ({ change, kind, role }: DesiredSetting) =>
+    kind === 'service' && role === 'idle'
+      ? [{ service: change.resource.name, desired: getHighestOwnCount(change, operation) }]
+      : [];
+
+  return settings.map((setting) => {
+    // Any service that people have raised may depend on the instance, or on what a custom step has added.
+    if (setting.kind === 'instance' || setting.kind === 'function')
+      return { ...setting, keep: { ...rule, ownCounts: settings.flatMap(listOwnCounts) } };
+    const ownCounts = listOwnCounts(setting);
+    return ownCounts.length === 0 ? setting : { ...setting, keep: { ...rule, ownCounts } };
+  });
+}
+
+/** Returns the highest count that Muster chose. A change of bounds repeats the count that it found, whoever set that. */
+function getHighestOwnCount(firstChange: Change, operation: Operation): number {
+  const raisedCounts = listAllActs(operation).flatMap(({ change }) => {
+    if (change === undefined || getResourceKey(change) !== getResourceKey(firstChange)) return [];
+    const { desired } = change.after as Capacity;
+    return desired > getPreviousCapacity(change).desired ? desired : [];
+  });
+  return Math.max(getPreviousCapacity(firstChange).desired, ...raisedCounts);
+}
