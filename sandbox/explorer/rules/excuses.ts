@@ -6,6 +6,7 @@ import { frontOf } from '../../world/seed-balancers.ts';
 import { MINUTE_MS, movesUsers, type Stage } from '../stage.ts';
 import { findApproval_ms, type Scene, type Span } from './rule.ts';
 import { listSetBackSpans, PAGE_DUE_MS } from './set-backs.ts';
+import { listTakeoverSpans } from './takeovers.ts';
 
 /** Muster cannot know of a fault that began so shortly before its call. */
 const LAST_LOOK_MS = 30_000;
@@ -91,11 +92,11 @@ export const FULL_EXCUSES: Readonly<Record<string, Excuse>> = {
     return [{ from_ms: committed_ms, to_ms: (healed?.at_ms ?? until_ms) + promised_ms }];
   }),
 
-  'changed-by-hand': ({ stage }, moves) =>
+  'changed-by-hand': ({ history, stage }, moves) =>
     endAtNextMove(
       listChanges_ms(stage, 'hand').map((from_ms) => ({ from_ms, to_ms: stage.now_ms() })),
       moves,
-    ),
+    ).flatMap((span) => listTakeoverSpans(stage, history, span)),
 
   'set-back': (scene, moves) => endAtNextMove(listToolTakeovers(scene), moves),
 };

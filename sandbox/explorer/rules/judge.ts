@@ -19,6 +19,7 @@ import { RESUMPTION } from './resumption.ts';
 import { ROTATION } from './rotation.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 import { SAFETY } from './safety.ts';
+import { TAKEOVERS } from './takeovers.ts';
 import { WAVES } from './waves.ts';
 import { WAY_HOME } from './way-home.ts';
 
@@ -31,6 +32,7 @@ export interface Failure {
 export const RULES: Readonly<Record<string, Rule>> = {
   ...SAFETY,
   ...HARM,
+  ...TAKEOVERS,
   ...LIVENESS,
   ...RESUMPTION,
   ...ATTENTION,
