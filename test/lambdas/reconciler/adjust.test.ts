@@ -76,6 +76,35 @@ describe('the pre-warm of an expired request', () => {
   });
 });
 
+describe('capacity that people may need for a move by hand', () => {
+  const aborted = [prewarmed(10), end('aborted', 500)];
+  const RAISED = { ...AT_HOME, standby: { web: 9 } };
+
+  test('stays for as long as users are down', async () => {
+    const { minute } = await stage(rollBackEndedOperation, aborted);
+    expect(await minute({ ...AT_HOME, home: 'lost' })).toMatchObject({ set: [], left: ['web kept'] });
+    expect(await minute(AT_HOME)).toMatchObject({ set: ['us-west-2 web 1'], left: [] });
+  });
+  test('stays while its count cannot be read', async () => {
+    const { minute } = await stage(rollBackEndedOperation, [prewarmed(10), end('declined', 500)]);
+    expect(await minute({ ...AT_HOME, standby: 'lost' })).toMatchObject({ set: [], left: ['web unobserved'] });
+  });
+  test('stays if scale-out has only repeated a person’s count', async () => {
+    const change = { resource: resource('ecs web'), region: STANDBY, before: counts(9), after: counts(9) };
+    const repeated = acted('scale-out', setCapacity('ecs web', STANDBY, [9, 9, 12]), 80, change);
+    const { minute } = await stage(rollBackEndedOperation, aborted.toSpliced(1, 0, ...approvedBy(60), repeated));
+    expect(await minute(RAISED)).toMatchObject({ set: [], left: ['web kept'] });
+  });
+  test('does not delay an older rollback at home', async () => {
+    const older = await found(aborted.toSpliced(1, 0, ...approvedBy(60), orders('fence', HOME, 3, 0, 70)), 560);
+    const { run, watch } = await found(aborted, 560);
+    place(RAISED);
+    const calls = fakeAws(ANSWERS);
+    await run(rollBackEndedOperation, { operations: [...watch.operations, ...older.watch.operations] });
+    expect(formatCalls(calls)).toEqual(['us-east-1 orders 3']);
+  });
+});
+
 describe('an aborted move', () => {
   const begun = [
     prewarmed(10),

@@ -40,7 +40,7 @@ async function request(story: Story, trouble?: string): Promise<() => void> {
 }
 
 async function abort(story: Story): Promise<void> {
-  await story.ask('abort shop');
+  await story.look('abort shop');
   await story.wait(1);
   expect(story.listOperations().at(-1)?.ended?.outcome).toBe('aborted');
 }
