@@ -14,13 +14,13 @@ export function withKeepRules(
   operation: Operation,
   outcome: OperationOutcome | undefined,
 ): readonly DesiredSetting[] {
-  const { ended, plan, rollback } = operation;
+  const { ended, facts, plan, rollback } = operation;
   if (plan.kind !== 'promote') return settings;
 
   const rule = {
     // A decline is a decision to stay, and an expired request has had its `prewarmKept_minutes`.
     isKeptInOutage: outcome === 'aborted' || outcome === 'failed',
-    isOutagePresumed: plan.forced,
+    isOutagePresumed: facts.verdict !== 'healthy',
     keptSince: rollback?.left.some(isKept) ? ended?.at : undefined,
   };
   const listOwnCounts = ({ change, kind, role }: DesiredSetting) =>

@@ -13,7 +13,7 @@ export interface Dependencies {
 }
 
 export interface Observer {
-  observePlacement(app: ApplicationConfig): Promise<Placement>;
+  observePlacement(app: ApplicationConfig, checkCount?: number): Promise<Placement>;
   getNow_ms(): number;
   sleep(delay_ms: number): Promise<void>;
 }

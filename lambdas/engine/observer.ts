@@ -6,7 +6,7 @@ import type { Observer } from './dependencies.ts';
 export const AWS_OBSERVER: Observer = {
   // Omit `switches`. lambdas/steps/guard.ts does not use them, so the caller's role needs no permission to invoke the
   // team's functions.
-  observePlacement: (app) => observePlacement({ ...app, switches: [] }),
+  observePlacement: (app, checkCount) => observePlacement({ ...app, switches: [] }, undefined, checkCount),
   sleep,
   getNow_ms: () => Date.now(),
 };

@@ -1,5 +1,6 @@
 import { findIntentHolder } from '../../core/engine/intent.ts';
 import { areUsersPromoted } from '../../core/engine/rotation.ts';
+import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import { withUsersInBothRegions } from '../../core/plan/placement/both-regions.ts';
 import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/placement/home.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
@@ -32,12 +33,13 @@ export function createGuard(
 ): Guard {
   let latestPlacement: Promise<Placement> | undefined;
   let freshUntil_ms = 0;
+  let checkCount = 1;
 
   const observePlacement = (): Promise<Placement> => {
     if (latestPlacement !== undefined && observer.getNow_ms() < freshUntil_ms) return latestPlacement;
     freshUntil_ms = Number.POSITIVE_INFINITY;
     latestPlacement = observer
-      .observePlacement(app)
+      .observePlacement(app, checkCount)
       .then((placement) => withUsersInBothRegions(placement, app, areUsersPromoted(operations)))
       .finally(() => {
         freshUntil_ms = observer.getNow_ms() + OBSERVATION_TTL_MS;
@@ -52,6 +54,11 @@ export function createGuard(
   };
 
   const check: Guard['check'] = async (change) => {
+    // In a partial outage, a single health check often passes.
+    if (change.kind === 'lower-capacity' && change.keep?.isKeptInOutage && checkCount < COUNTED_CHECKS) {
+      checkCount = COUNTED_CHECKS;
+      freshUntil_ms = 0;
+    }
     const placement = await observePlacement();
 
     // Reread the lock. A request takes it before it acts, so either this check sees the request, or the request sees

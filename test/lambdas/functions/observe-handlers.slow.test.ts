@@ -118,6 +118,10 @@ describe('an execution that ended', () => {
     const calls = fakeAws({
       ...tableOf(ledger),
       DescribeGlobalClusters,
+      DescribeServices: ({ services }: { services: string[] }) => ({
+        services: services.map((serviceName) => ({ serviceName, status: 'ACTIVE', desiredCount: 6, runningCount: 6 })),
+      }),
+      ListTasks: { taskArns: [] },
       RegisterScalableTarget: {},
       UpdateService: {},
     });

@@ -86,6 +86,7 @@ test('ok-partial-outage: the tasks stay through a partial outage, and are lowere
   tell(WARM, async (story) => {
     const heal = await request(story, 'home-answers-500-60-percent');
     await abort(story);
+    expect(readCounts(story)).toEqual([6]);
     await scaleWeb(story, 6);
     await story.wait(2);
     heal();
