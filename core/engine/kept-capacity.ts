@@ -1,6 +1,7 @@
 import type { Capacity } from '../aws/capacity.ts';
 import { type Change, isKept } from '../aws/changes.ts';
 import { getResourceKey } from '../base/resources.ts';
+import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import type { OperationOutcome } from './ledger/ledger.ts';
 import type { Operation } from './operation.ts';
 import { type DesiredSetting, getPreviousCapacity, listAllActs } from './undo.ts';
@@ -21,6 +22,7 @@ export function withKeepRules(
     // A decline is a decision to stay, and an expired request has had its `prewarmKept_minutes`.
     isKeptInOutage: outcome === 'aborted' || outcome === 'failed',
     isOutagePresumed: facts.verdict !== 'healthy',
+    isOwnOutage: facts.verdict === 'healthy' && settings.some(restartsHome),
     keptSince: rollback?.left.some(isKept) ? ended?.at : undefined,
   };
   const listOwnCounts = ({ change, kind, role }: DesiredSetting) =>
@@ -36,6 +38,10 @@ export function withKeepRules(
     return ownCounts.length === 0 ? setting : { ...setting, keep: { ...rule, ownCounts } };
   });
 }
+
+const restartsHome = (setting: DesiredSetting): boolean =>
+  setting.side === 'home' &&
+  (setting.kind === 'users' || (setting.kind === 'service' && !isWorkerService(setting.service)));
 
 /** Returns the highest count that Muster chose. A change of bounds repeats the count that it found, whoever set that. */
 function getHighestOwnCount(firstChange: Change, operation: Operation): number {

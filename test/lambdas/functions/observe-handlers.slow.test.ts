@@ -136,6 +136,7 @@ describe('an execution that ended', () => {
       by: 'muster:reconciler',
       data: { outcome: 'failed', why: expect.stringContaining('States.Runtime') },
     });
+    expect(told[1]?.data).toMatchObject({ left: [] });
     expect(set).toBe(1);
   });
   test.each(['TIMED_OUT', 'ABORTED'])('an execution with the status %s ends its operation', async (status) => {

@@ -35,7 +35,9 @@ describe('an execution that is stopped by hand before anything moved', () => {
     const at = new Date(stage.world.clock.now_ms()).toISOString();
     await stage.play(() => stopExecution(stage.world));
     await stage.until(() => of(stage.world, operation, 'operation-ended').length > 0, 300);
-    await stage.until(() => standbyWeb(stage.world) === 1, 120);
+    await stage.until(() => of(stage.world, operation, 'operation-undone').length > 0, 120);
+    // Home is lost, so the tasks stay for a move by hand.
+    expect(standbyWeb(stage.world)).toBe(6);
     return { operation, at };
   }
 
