@@ -109,7 +109,7 @@ describe('an execution that ended', () => {
     votes: Parameters<typeof found>[2] = [],
   ) => {
     const { ledger, told } = await found(events, 500, votes);
-    // Users and the writer are at home, so the guard lets the standby scale in.
+    // Users are served at home, where the writer is, so the guard lets the standby scale in.
     const GlobalClusterMembers = [HOME_CLUSTER, STANDBY_CLUSTER].map((arn) => ({
       DBClusterArn: arn,
       IsWriter: arn === HOME_CLUSTER,
@@ -122,6 +122,8 @@ describe('an execution that ended', () => {
         services: services.map((serviceName) => ({ serviceName, status: 'ACTIVE', desiredCount: 6, runningCount: 6 })),
       }),
       ListTasks: { taskArns: [] },
+      DescribeDBClusters: { DBClusters: [{ DBClusterArn: HOME_CLUSTER, Status: 'available' }] },
+      DescribeDBInstances: { DBInstances: [{ DBInstanceIdentifier: 'shop-1', DBInstanceStatus: 'available' }] },
       RegisterScalableTarget: {},
       UpdateService: {},
     });
