@@ -2,6 +2,7 @@ import type { Capacity } from '../aws/capacity.ts';
 import { type Change, isKept } from '../aws/changes.ts';
 import { getResourceKey } from '../base/resources.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
+import { isMoveFromHome } from '../plan/plan.ts';
 import type { OperationOutcome } from './ledger/ledger.ts';
 import type { Operation } from './operation.ts';
 import { type DesiredSetting, getPreviousCapacity, listAllActs } from './undo.ts';
@@ -16,7 +17,7 @@ export function withKeepRules(
   outcome: OperationOutcome | undefined,
 ): readonly DesiredSetting[] {
   const { ended, facts, plan, rollback } = operation;
-  if (plan.kind !== 'promote') return settings;
+  if (!isMoveFromHome(plan)) return settings;
 
   const rule = {
     // A decline is a decision to stay, and an expired request has had its `prewarmKept_minutes`.
@@ -32,7 +33,7 @@ export function withKeepRules(
 
   return settings.map((setting) => {
     // Any service that people have raised may depend on the instance, or on what a custom step has added.
-    if (setting.kind === 'instance' || setting.kind === 'function')
+    if (setting.kind === 'instance' || 'call' in setting)
       return { ...setting, keep: { ...rule, ownCounts: settings.flatMap(listOwnCounts) } };
     const ownCounts = listOwnCounts(setting);
     return ownCounts.length === 0 ? setting : { ...setting, keep: { ...rule, ownCounts } };
