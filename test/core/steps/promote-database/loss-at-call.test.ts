@@ -4,7 +4,7 @@ import type { FenceState } from '../../../../core/engine/fence/observation.ts';
 import { findWritesStoppedAt } from '../../../../core/steps/fence/writes-stopped.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { ended } from '../../../lambdas/steps/fixture.ts';
-import { called, createContext, type History } from '../../../lambdas/steps/promotion-events.ts';
+import { called, createContext, type History, SHOP } from '../../../lambdas/steps/promotion-events.ts';
 import { FAILOVER } from '../../acts.ts';
 import { HOME, later, planned, timed } from '../../fixture.ts';
 
@@ -61,7 +61,7 @@ test('a replica’s lag of 0 proves nothing while home is silent', () => {
 test('stopped workers stay stopped only while the reconciler watches them', () => {
   const move = buildMove([FENCED, TRIED, seen('fenced', 200)]);
   const { terms } = move.request;
-  const request = { ...move.request, terms: { ...terms, app: { ...terms.app, workers: [{} as never] } } };
+  const request = { ...move.request, terms: { ...terms, app: { ...SHOP, workers: [{} as never] } } };
   const noReturn = { how: 'called', act: FAILOVER, at: later(120) } as const;
 
   expect(findWritesStoppedAt({ ...move, request, noReturn })).toBe(later(200));
