@@ -24,7 +24,7 @@ function buildWorkers(min: number, database: 'aurora' | 'replica' = 'aurora') {
 }
 
 test('a lock does not end the fence, whose messages name the command that does', async () => {
-  await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
+  const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
     const wake = await story.begin('home-lost');
     await story.wait(1);
     await story.run('promote shop');
@@ -45,10 +45,11 @@ test('a lock does not end the fence, whose messages name the command that does',
     await story.wait(3);
     expect(readHomeCounts(story)).toEqual([6]);
   });
+  expect(broken).toEqual([]);
 });
 
 test('a rule that people switch on in a fenced home gets the same notice', async () => {
-  await tellStory(buildWorkers(1, 'replica'), async (story) => {
+  const broken = await tellStory(buildWorkers(1, 'replica'), async (story) => {
     const { config, services } = story.app;
     const wake = await story.begin('home-lost');
     await story.wait(1);
@@ -61,10 +62,11 @@ test('a rule that people switch on in a fenced home gets the same notice', async
     await story.wait(2);
     expect(story.readSlack()).toMatch(/billing in us-east-2 was switched on again.*\/dr unfence shop/);
   });
+  expect(broken).toEqual([]);
 });
 
 test('a worker that Muster stops keeps running once people follow its message', async () => {
-  await tellStory(buildWorkers(1), async (story) => {
+  const broken = await tellStory(buildWorkers(1), async (story) => {
     expect(await story.ask('promote shop')).not.toContain('This move starts');
     await story.people.attend('approve', 20);
     await scale(story, 'jobs', 'home', 2);
@@ -79,6 +81,7 @@ test('a worker that Muster stops keeps running once people follow its message', 
     await story.wait(3);
     expect(readHomeCounts(story)[1]).toBe(2);
   });
+  expect(broken).toEqual([]);
 });
 
 test.each([
@@ -87,7 +90,7 @@ test.each([
 ])(
   'if jobs has a minimum of %i and all workers are off, a plan warns of %s, also with home lost',
   async (min, names) => {
-    await tellStory(buildWorkers(min), async (story) => {
+    const broken = await tellStory(buildWorkers(min), async (story) => {
       const { config, services } = story.app;
       await scale(story, 'jobs', 'home', 0);
       await story.callByHand(config.home, services.eventbridge.service, 'DisableRule', { Name: 'billing' });
@@ -100,5 +103,6 @@ test.each([
       await story.wait(1);
       expect(await story.look('promote shop')).toContain(`This move starts ${names} in us-west-2`);
     });
+    expect(broken).toEqual([]);
   },
 );

@@ -62,17 +62,21 @@ test.each(['healthy', 'lost'])('no view promises a small loss if a %s home uses 
 });
 
 test('a group shows the unknown loss as its worst, and a live drill is refused', async () => {
-  await tellStory(buildShape(['aurora-cluster', 'ecs', 'record'], ['aurora', 'ecs', 'record']), async (story) => {
-    await useAtHome(story, 'shop-a');
-    expect(await story.look('status shop')).toMatch(SMALL_LOSS);
+  const broken = await tellStory(
+    buildShape(['aurora-cluster', 'ecs', 'record'], ['aurora', 'ecs', 'record']),
+    async (story) => {
+      await useAtHome(story, 'shop-a');
+      expect(await story.look('status shop')).toMatch(SMALL_LOSS);
 
-    await useAtHome(story, 'shop-restored');
-    expect(await story.look('drill shop live')).toContain(REASON);
-    await expect(story.submit()).rejects.toThrow('nothing to submit');
-    const dialog = await story.look('promote all');
-    expect(dialog).toMatch(/shop.*data loss not measured/);
-    expect(dialog.split('\n').filter((line) => SMALL_LOSS.test(line) && !line.includes('blog'))).toEqual([]);
-  });
+      await useAtHome(story, 'shop-restored');
+      expect(await story.look('drill shop live')).toContain(REASON);
+      await expect(story.submit()).rejects.toThrow('nothing to submit');
+      const dialog = await story.look('promote all');
+      expect(dialog).toMatch(/shop.*data loss not measured/);
+      expect(dialog.split('\n').filter((line) => SMALL_LOSS.test(line) && !line.includes('blog'))).toEqual([]);
+    },
+  );
+  expect(broken).toEqual([]);
 });
 
 test.each([
@@ -88,7 +92,7 @@ test.each([
         readiness: { leaveOut: [{ check: 'home-database', why: 'a clone' }] },
       });
 
-    await tellStory(config, async (story) => {
+    const broken = await tellStory(config, async (story) => {
       await useAtHome(story, cluster);
       await story.begin('home-lost');
       const lost_ms = story.now_ms();
@@ -98,5 +102,6 @@ test.each([
       expect(story.listOperations()).toHaveLength(moves ? 1 : 0);
       expect(/armed\.maxLoss_s.*readiness\.leaveOut/.test(story.readSlack(lost_ms))).toBe(!moves);
     });
+    expect(broken).toEqual([]);
   },
 );
