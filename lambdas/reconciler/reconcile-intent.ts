@@ -185,7 +185,7 @@ async function stopMisplacedWorkers(
   const scope: FenceScope = { plan, app: { ...history.app, ...workers }, parts: ['services', 'workers'] };
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);
   const stopChanges = changes.map((change) => ({ ...change, runsTwice: true }) as const);
-  const refusal = await applyFenceChanges(
+  const { refusal } = await applyFenceChanges(
     stopChanges,
     operation,
     scope,

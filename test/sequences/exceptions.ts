@@ -25,13 +25,15 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'writes-since-last-check',
     excuses: ['loss-at-try'],
     source: [DATABASES, 'checks home once a minute'],
-    applies: (world) => !world.wasActiveAtLastCheck && !exceedsApproval(world, world.wroteUntilLastCheck_s),
+    applies: (world) =>
+      world.hasReturned && !world.wasActiveAtLastCheck && !exceedsApproval(world, world.wroteUntilLastCheck_s),
   },
   {
     name: 'lost-home-writes-unseen',
     excuses: ['loss-at-try', 'loss-at-move'],
     source: [DATABASES, 'A plan for a lost home assumes that home takes no writes while it is silent'],
-    applies: ({ home, isCut }, { facts }) => facts.verdict === 'lost' && home === 'lost' && isCut,
+    applies: ({ hasRefusedFence, hasWrittenInSilence }, { facts }) =>
+      facts.verdict === 'lost' && hasWrittenInSilence === true && !hasRefusedFence,
   },
   {
     name: 'failed-try-takes-effect',
@@ -66,6 +68,12 @@ export const EXCEPTIONS: readonly Exception[] = [
       isReplica &&
       !plan.forced &&
       (metric === 'stopped' || !isReplicating || path.includes('tasks-restart') || path.includes('fence-breaks')),
+  },
+  {
+    name: 'next-method-has-old-facts',
+    excuses: ['one-approval'],
+    source: ['docs/reference/configuration.md', 'Maximum age of the approval, and of the facts behind it'],
+    applies: ({ approvedLoss_s, path }) => approvedLoss_s === null && path.includes('expire'),
   },
   {
     name: 'home-has-returned',

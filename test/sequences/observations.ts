@@ -87,8 +87,7 @@ export const observeUsers = (world: World): UsersObserved => ({
 
 export function observeFenceState(world: World): FenceState {
   if (areHomeApisSilent(world)) return 'unreachable';
-  if (!areTasksRunning(world) && !isJobRunning(world)) return 'fenced';
-  return world.homeApis === 'refusing' ? 'unknown' : 'draining';
+  return areTasksRunning(world) || isJobRunning(world) ? 'draining' : 'fenced';
 }
 
 export function observeHomeTasks(world: World): OldRegionTaskState {

@@ -17,7 +17,7 @@ import {
   observeTopology,
   observeUsers,
 } from './observations.ts';
-import { judgeEnd, judgeTry, type Report } from './properties.ts';
+import { exceedsApproval, judgeEnd, judgeTry, type Report } from './properties.ts';
 import { reconcile } from './reconciler.ts';
 import {
   type Answer,
@@ -54,7 +54,8 @@ function receiveTry(world: World, method: DatabaseMethod, report: Report): Answe
   judgeTry(world, canLose, report);
 
   const at_s = world.now_s + (EFFECT_DELAYS_S[answer] ?? NEVER);
-  if (at_s < (world.effect?.at_s ?? NEVER)) world.effect = { at_s, answer, canLose };
+  if (at_s < (world.effect?.at_s ?? NEVER))
+    world.effect = { at_s, answer, canLose, wasExcessive: exceedsApproval(world) };
   return answer;
 }
 

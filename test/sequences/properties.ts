@@ -47,7 +47,8 @@ export function judgeEnd(world: World, operation: Operation, report: Report): vo
   if (end !== 'moved') return;
 
   if (canOfferAbort(operation)) report('abort-closes', world);
-  if (effect?.canLose && effect.answer !== 'ok' && exceedsApproval(world)) report('loss-at-move', world);
+  // `judgeTry` has already reported a try that exceeded the approval when it was made.
+  if (effect?.canLose && !effect.wasExcessive && exceedsApproval(world)) report('loss-at-move', world);
 }
 
 /** 30 s until the next try would be due, 30 s for the last one's effect, and two polls. */

@@ -17,6 +17,7 @@ export function reconcile(world: World): void {
   const operation = readOperation(world);
   world.wroteUntilLastCheck_s = world.wroteUntil_s;
   world.wasActiveAtLastCheck = world.home !== 'lost' && isHomeWriting(world);
+  if (world.home !== 'lost' && world.effect === undefined) world.hasWrittenInSilence = false;
 
   recordPlacement(world, operation);
   if (isFencing(operation)) enforceFence(world, operation);
@@ -42,11 +43,17 @@ function recordPlacement(world: World, operation: Operation): void {
 
 function enforceFence(world: World, operation: Operation): void {
   const fence = observeFenceState(world);
-  if (fence === 'draining') {
+  const hasFailedStop = (fence === 'draining' && world.homeApis === 'refusing') || undefined;
+  if (fence !== 'unreachable') world.hasRefusedFence = hasFailedStop === true;
+  if (fence === 'draining' && !hasFailedStop) {
     stopTasks(world);
     world.jobStopsAt_s = Math.min(world.jobStopsAt_s, world.now_s);
   }
 
-  if (fence !== operation.home.fence?.fence)
-    record(world, { type: 'fence-observed', by, data: { fence, detail: '', atWork: [] } });
+  if (fence !== operation.home.fence?.fence || hasFailedStop !== operation.home.fence.hasFailedStop)
+    record(world, {
+      type: 'fence-observed',
+      by,
+      data: { fence, detail: '', atWork: [], ...(hasFailedStop && { hasFailedStop }) },
+    });
 }

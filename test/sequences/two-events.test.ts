@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { EXCEPTIONS } from './exceptions.ts';
 import { createFindings, formatCounts, formatViolations } from './findings.ts';
-import { searchFrom } from './search.ts';
+import { playSequence, searchFrom } from './search.ts';
 import { STARTS } from './starts.ts';
 
 test('the properties of the database call hold for every sequence of two events', async () => {
@@ -11,6 +11,19 @@ test('the properties of the database call hold for every sequence of two events'
 
   process.stdout.write(`\n${formatCounts(findings)}\n`);
   expect(findings.violations.size, formatViolations(findings)).toBe(0);
+});
+
+test.each([
+  'lost/5xx returns-impaired cut replication-stops returns',
+  'replica-planned/5xx wait lost returns-impaired expire',
+  'fence-refused/busy wait crash returns fence-breaks',
+])('they hold for a longer sequence that once failed: %s', async (sequence) => {
+  const [startName, ...eventNames] = sequence.split(' ');
+  const start = STARTS.find(({ name }) => name === startName) ?? expect.unreachable();
+  const findings = createFindings();
+
+  expect(await playSequence(start, eventNames, findings, () => undefined)).toBeUndefined();
+  expect(formatViolations(findings)).toBe('');
 });
 
 test('a loss that Muster cannot know of fails the search, which names the shortest sequence', async () => {

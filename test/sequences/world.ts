@@ -46,6 +46,10 @@ export interface World {
   wroteUntilLastCheck_s: number;
   /** True if home answered and wrote at that run. */
   wasActiveAtLastCheck?: boolean;
+  /** True if home has written while it looked lost, and the reconciler has not seen it answer since. */
+  hasWrittenInSilence?: boolean;
+  /** True if home refused the fence at the last run in which it answered. */
+  hasRefusedFence?: boolean;
 
   isReplicating: boolean;
   replicatedUntil_s: number;
@@ -58,7 +62,12 @@ export interface World {
   nextAnswer?: Answer | undefined;
   triedAt_s: number;
   /** When the writer begins to move, and how the try that moves it ended. */
-  effect?: { readonly at_s: number; readonly answer: Answer; readonly canLose: boolean };
+  effect?: {
+    readonly at_s: number;
+    readonly answer: Answer;
+    readonly canLose: boolean;
+    readonly wasExcessive: boolean;
+  };
   stepAwayUntil_s: number;
 
   /** The limit in the request that was approved last. Null if it has none. */
@@ -109,6 +118,7 @@ export function advanceWorld(world: World): void {
 
   const isReplicating = world.isReplicating && world.home !== 'lost';
   if (isHomeWriting(world)) world.wroteUntil_s = world.now_s;
+  if (isHomeWriting(world) && world.home === 'lost') world.hasWrittenInSilence = true;
   if (isReplicating) world.replicatedUntil_s = world.now_s;
 
   // Aurora's metric ends with its replication. That of a PostgreSQL replica goes on, and grows.

@@ -4,8 +4,16 @@ import { getCurrentRound, type Operation } from '../operation.ts';
 /** The maximum number of approval rounds in one operation, not counting renewals. */
 export const MAX_ROUNDS = 3;
 
-export const countNonRenewalRounds = (operation: Operation): number =>
+const countNonRenewalRounds = (operation: Operation): number =>
   operation.rounds.filter(({ isRenewal }) => !isRenewal).length;
+
+/** Returns whether Muster may ask about another plan. After the last round, each Retry of the database step allows one. */
+export function hasRoundLeft(operation: Operation): boolean {
+  if (countNonRenewalRounds(operation) < MAX_ROUNDS) return true;
+
+  const decidedAt = getCurrentRound(operation)?.decision?.at;
+  return decidedAt !== undefined && (operation.steps.get('promote-database')?.resumedAt ?? '') > decidedAt;
+}
 
 /**
  * Returns the effect of declining the open round. Before preflight is done, the operation `ends`. Later, an earlier

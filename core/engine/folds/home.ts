@@ -1,5 +1,5 @@
 import type { HomeVerdict } from '../../plan/placement/home.ts';
-import { type FenceState, isFenceConfirmed } from '../fence/observation.ts';
+import { isFenceConfirmed } from '../fence/observation.ts';
 import type { EventData, LedgerEvent } from '../ledger/ledger.ts';
 
 type TimestampedEventData<T extends keyof EventData> = EventData[T] & { readonly at: string };
@@ -20,7 +20,7 @@ export interface HomeHistory {
   /** The second-latest observation of the fence. */
   readonly previousFence?: TimestampedEventData<'fence-observed'> | undefined;
   /** Every state in which the reconciler has seen the fence, oldest first. */
-  readonly fenceStates?: readonly { readonly at: string; readonly fence: FenceState }[];
+  readonly fenceStates?: readonly TimestampedEventData<'fence-observed'>[];
   /** The changes that the reconciler made to fence home. */
   readonly fenceActs: readonly TimestampedEventData<'fence-acting'>[];
   /** When, why and by whom the fence was lifted. Undefined while the fence is in place. */
@@ -88,7 +88,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
         ...home,
         fence: { ...event.data, at },
         previousFence: home.fence,
-        fenceStates: [...(home.fenceStates ?? []), { at, fence: event.data.fence }],
+        fenceStates: [...(home.fenceStates ?? []), { ...event.data, at }],
         ...(event.data.fence === 'unreachable' ? appendState('lost') : { answeredAt: at }),
         ...(isFenceConfirmed(event.data.fence) ? appendState('fenced') : {}),
         ...(event.data.isOpenForUsers && { ...appendState('open'), reopenedAt: home.reopenedAt ?? at }),

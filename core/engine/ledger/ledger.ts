@@ -273,6 +273,8 @@ export interface EventData {
     readonly detail: string;
     readonly atWork?: readonly string[];
     readonly unread?: string;
+    /** True if a call that should stop home failed at this check. Absent before ledger version 12. */
+    readonly hasFailedStop?: true;
     /** True if Muster has reopened home for users that it cannot move. Home's workers stay off. */
     readonly isOpenForUsers?: true;
   };

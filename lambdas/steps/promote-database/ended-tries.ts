@@ -11,12 +11,14 @@ import { escalateIfCallFails } from './failing-call.ts';
 import { findPlannedFenceLostAt } from './last-writes.ts';
 import { isCallRetriedDuringOffer } from './refused.ts';
 import { getAge_s, isAwaitingApproval } from './stuck.ts';
+import { findRecoveryWithdrawalAt } from './withdrawal.ts';
 
-/** Returns when a pause or a question ended the step's tries, or undefined if none has. */
+/** Returns when a pause, a question or home's recovery ended the step's tries, or undefined if none has. */
 function findTriesEndedAt(context: Context): string | undefined {
   const { operation, state } = context;
   if (state?.pause !== undefined && !isAskingAboutStall(state)) return state.pause.at;
-  if (!isAwaitingApproval(context) || isCallRetriedDuringOffer(context)) return undefined;
+  if (!isAwaitingApproval(context)) return findRecoveryWithdrawalAt(context);
+  if (isCallRetriedDuringOffer(context)) return undefined;
 
   return [getCurrentRound(operation)?.askedAt, operation.home.fenceLifted?.at, findPlannedFenceLostAt(operation)]
     .filter((at) => at !== undefined)

@@ -133,7 +133,7 @@ export function decideIfCallObstructed(
     );
   }
 
-  const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/reference/steps.md, section "promote-database"`;
+  const nextSteps = `Abort keeps the application in ${plan.from}. Retry asks again whether to force the move`;
   return (
     proposeFallback(context, why) ?? {
       do: 'pause',

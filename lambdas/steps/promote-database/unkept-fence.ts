@@ -2,8 +2,10 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { decideFence, type FenceDecision } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
+import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
 import { isFencing } from '../../../core/engine/intent.ts';
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import { hasWriterMoveBegun } from '../../../core/engine/runner/stall.ts';
 import { findWritesStoppedAt } from '../../../core/steps/fence/writes-stopped.ts';
 import { doesLossDependOnFence } from '../../../core/steps/promote-database/loss-at-call.ts';
 import { PREFLIGHT_VALID_S } from '../blockers.ts';
@@ -13,8 +15,8 @@ import { isCallRetryDue } from './refused.ts';
 import { getAge_s, isAwaitingApproval } from './stuck.ts';
 
 /**
- * Returns home's state if its tasks may have started again unnoticed. The reconciler keeps the fence only past the
- * point of no return, so no one watches it before a delayed first try, or between refused tries while people decide.
+ * Returns home's state if its tasks may have started again unnoticed. The reconciler checks once a minute, and only past
+ * the point of no return: not before a delayed first try, or between refused tries while people decide.
  * Reads home only if the approved loss depends on the fence.
  */
 export async function findFenceBreach(
@@ -23,7 +25,8 @@ export async function findFenceBreach(
   observeHome: () => Promise<FenceObservation>,
 ): Promise<FenceDecision | undefined> {
   const { operation, now_ms } = context;
-  if (!database?.known || isFencing(operation)) return undefined;
+  const isWatched = isFencing(operation);
+  if (!database?.known || hasWriterMoveBegun(operation) || (isWatched && isHomeLost(operation))) return undefined;
   if (isAwaitingApproval(context) && !isCallRetryDue(context)) return undefined;
 
   const stoppedAt = findWritesStoppedAt(operation);
@@ -37,9 +40,10 @@ export async function findFenceBreach(
     return isFenceConfirmed(decision.fence) || isStillSilent ? undefined : decision;
   };
 
-  // A breach costs another approval, so a read that has merely failed is repeated.
+  // A breach costs another approval, so a read that has merely failed is repeated, here or by the reconciler.
   const breach = await check();
-  return breach === undefined || breach.fence === 'draining' ? breach : check();
+  if (breach === undefined || breach.fence === 'draining') return breach;
+  return isWatched ? undefined : check();
 }
 
 /** Records a breach as `unknown`, because the step stops no tasks, and `unreachable` would leave the fence trusted. */

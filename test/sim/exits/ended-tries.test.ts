@@ -55,6 +55,23 @@ test('if tasks restart during a replica’s failing promotion, people get one of
     await expectAbortToWork(story);
   }));
 
+test('after people have passed over both offers to force a promotion, Retry brings another', () =>
+  play(REPLICA, async (story) => {
+    const heal = await promoteInto(story, failMoveCalls('500'));
+    await story.begin('hand:home-started');
+    for (const offerCount of [1, 2]) {
+      await waitUntil(story, () => listOffers(story).length === offerCount, 4);
+      await story.wait(0.2);
+      await press(story, 'modal:decline');
+      await story.submit();
+    }
+    await waitUntil(story, () => getMove(story).steps.get('promote-database')?.pause, 1);
+    heal();
+
+    await story.people.attend('approve', 20);
+    expect([listOffers(story).length, getMove(story).ended?.outcome]).toEqual([3, 'succeeded']);
+  }));
+
 test('a failing promotion that has to wait for the replica’s lag says so, and asks after three minutes', () =>
   play(REPLICA, async (story) => {
     await promoteInto(story, failMoveCalls('500'));

@@ -10,6 +10,8 @@ import {
   FAILOVER,
   getMove,
   listOffers,
+  loseHome,
+  promoteInto,
   REPLICA,
   typeInTerminal,
   waitForOutcome,
@@ -68,6 +70,41 @@ describe('the loss counts until home has stopped writing', () => {
       await expectNoTryFor(story, 3);
       expect(getMove(story).home.lastObservation?.verdict).toBe('lost');
       expect(story.history.at(-1)?.committedIn).toContain(story.app.config.home);
+    });
+    expect(broken).toEqual([]);
+  });
+
+  test('so may a lost home that came back, refused its fence, and is then cut off', async () => {
+    const broken = await tellStory(AURORA, async (story) => {
+      await loseHome(story);
+      const healCalls = await promoteInto(story, failMoveCalls('500'));
+      await story.begin('home-changes-fail');
+      story.setHomeServes(true);
+      await waitUntil(story, () => getMove(story).home.fence?.hasFailedStop, 3);
+      await story.wait(0.5);
+      await story.begin('cut');
+      await story.wait(4);
+
+      healCalls();
+      await expectNoTryFor(story, 2);
+      expect(story.readSlack()).toContain('of writes may be lost now');
+    });
+    expect(broken).toEqual([]);
+  });
+
+  test('tasks that restart stop the very next try, before the reconciler has seen them', async () => {
+    const broken = await tellStory(AURORA, async (story) => {
+      const healCalls = await forceIntoErrors(story);
+      await waitUntil(story, () => getMove(story).home.fence?.fence === 'fenced', 5);
+      await story.begin('replication-stalls');
+      await story.wait(5);
+      await waitUntil(story, () => new Date(story.now_ms()).getUTCSeconds() < 12, 2);
+      await story.wait(0.2);
+
+      await story.begin('hand:home-started');
+      healCalls();
+      await expectNoTryFor(story, 2);
+      expect(story.readSlack()).toContain('of writes may be lost now');
     });
     expect(broken).toEqual([]);
   });
