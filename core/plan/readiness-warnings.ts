@@ -5,10 +5,10 @@ import { isMove, isMoveFromHome, type PlanResult } from './plan.ts';
 /** Adds readiness's warnings about the zone's delegation, workers and home's database to a move. Its hash stays the same. Pure. */
 export function withReadinessWarnings(result: PlanResult, { earlier }: Topology): PlanResult {
   const { delegationWarning, replayWarning, uncopiedDatabase } = earlier ?? {};
-  // A promote states this finding as its loss.
+  // Every move states this finding as its loss. Before a failback, people can still repair it.
   const databaseWarning =
     result.ok && !isMoveFromHome(result.value.plan) && uncopiedDatabase !== undefined
-      ? `home’s services use the database ${uncopiedDatabase}, which does not get the standby’s writes`
+      ? `home’s services use the database ${uncopiedDatabase}. First point them at the one in muster.yaml`
       : undefined;
   const added = [databaseWarning, delegationWarning, replayWarning].flatMap((what) =>
     what === undefined ? [] : `${what.replace(/^./, (letter) => letter.toUpperCase())}.`,
@@ -16,7 +16,7 @@ export function withReadinessWarnings(result: PlanResult, { earlier }: Topology)
   if (!result.ok || !isMove(result.value.plan) || added.length === 0) return result;
   const { plan, facts } = result.value;
   const warnings = [...(facts.warnings ?? facts.notices), ...added];
-  // A later round cannot read readiness, and a failback's facts keep nothing else of it.
+  // Most steps cannot read readiness, and a failback's facts keep nothing else of it.
   const kept = {
     ...facts.earlier,
     ...(delegationWarning && { delegationWarning }),

@@ -2,19 +2,26 @@ import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 import type { DatabaseDecision } from '../data/database-plan.ts';
 
 interface Evidence {
-  readonly earlier?: { readonly uncopiedDatabase?: string } | undefined;
+  readonly earlier?: { readonly uncopiedDatabase?: string | undefined } | undefined;
 }
 
 /** Returns why replication says nothing about a promote's loss, or undefined unless home uses another database. */
 export const findUncopiedReason = ({ earlier }: Evidence): string | undefined =>
   earlier?.uncopiedDatabase && `the standby does not copy the database ${earlier.uncopiedDatabase}`;
 
-/** Returns that reason for a planned or finished promote. A failback copies all that the standby has. */
-export const findUncopiedLoss = (move: {
+/**
+ * Returns why a move's loss is unknown, or undefined unless home uses another database. A failback copies all of the
+ * standby's writes, but into a database that home's services do not read.
+ */
+export function findUncopiedLoss(move: {
   readonly plan: { readonly kind: OperationKind };
   readonly facts: Evidence;
-}): string | undefined =>
-  KIND_TRAITS[move.plan.kind].movesTo === 'standby' ? findUncopiedReason(move.facts) : undefined;
+}): string | undefined {
+  const { movesTo } = KIND_TRAITS[move.plan.kind];
+  const database = move.facts.earlier?.uncopiedDatabase;
+  if (movesTo === 'home') return database && `home uses the database ${database}, which lacks the standby’s writes`;
+  return movesTo === 'standby' ? findUncopiedReason(move.facts) : undefined;
+}
 
 /** Returns why a promote uses its method. A planned move's usual reason says that nothing is lost. */
 export const explainMethod = ({ loss, why }: DatabaseDecision, { earlier }: Evidence): string =>

@@ -15,7 +15,10 @@ export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result
   if (!planResult.ok) return planResult;
   return ok({
     plan: planResult.value,
-    why: REASON_BY_STATE[homeState.state as keyof typeof REASON_BY_STATE],
+    why:
+      homeState.state === 'rejoined' && facts.isHomeDatabaseUnused
+        ? UNUSED_HOME_REASON
+        : REASON_BY_STATE[homeState.state as keyof typeof REASON_BY_STATE],
     notices: STATES_WITH_NOTICE.has(homeState.state) ? [`${homeState.why}.`] : [],
     warnings: [
       ...(homeState.state === 'stale'
@@ -103,6 +106,8 @@ function planRebuild(
     rebuild,
   });
 }
+
+const UNUSED_HOME_REASON = 'The database in muster.yaml moves home by switchover, but home’s services do not use it.';
 
 const REASON_BY_STATE = {
   rejoined: 'Home follows the writer again, so the database moves home by switchover and loses nothing.',

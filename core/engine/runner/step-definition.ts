@@ -66,6 +66,7 @@ export type Permission =
   | 'read-shape'
   | 'read-view'
   | 'read-watch'
+  | 'read-readiness'
   | 'read-placement';
 
 /** What a step does for a plan, or why it has nothing to do. The approved plan and the step itself both use it. */

@@ -22,6 +22,7 @@ import {
   needsStopByHand,
 } from './commands.ts';
 import { buildManualOwnStep } from './own-steps.ts';
+import { formatPlannedLoss } from './planned-loss.ts';
 import { FAILBACK_SCRIPT_NAME, FORCE_HOME_SCRIPT_NAME, PROMOTE_SCRIPT_NAME } from './scripts.ts';
 
 /**
@@ -96,8 +97,11 @@ function renderRotationSections(appName: string, app: ApplicationConfig): readon
 }
 
 const MODE_TEXTS = {
-  forced: { title: 'forced', intro: 'What was not copied is lost. Do not wait for home.' },
-  planned: { title: 'planned', intro: 'No loss is expected. Home must answer.' },
+  forced: { title: 'forced', formatIntro: () => 'What was not copied is lost. Do not wait for home.' },
+  planned: {
+    title: 'planned',
+    formatIntro: (app: ApplicationConfig) => `${formatPlannedLoss(app)}. Home must answer.`,
+  },
 } as const satisfies Record<MoveMode, object>;
 
 /**
@@ -147,7 +151,7 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
     mode === 'forced' ? steps : [...steps].sort((a, b) => a.manualStep.plannedOrder - b.manualStep.plannedOrder);
   return [
     `## By hand, ${MODE_TEXTS[mode].title}`,
-    MODE_TEXTS[mode].intro,
+    MODE_TEXTS[mode].formatIntro(app),
     ...orderedSteps.map(({ title, manualStep }, index) =>
       formatStep(`${index + 1}. ${escapeMarkdown(title)}`, manualStep),
     ),

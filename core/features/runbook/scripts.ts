@@ -6,7 +6,7 @@ import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook, hasDatabase } from '../../data/kinds.ts';
-import { hasTables, listSingleWriterTables } from '../../data/stores.ts';
+import { listSingleWriterTables } from '../../data/stores.ts';
 import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { formatNeededPrograms } from './advice.ts';
@@ -23,6 +23,7 @@ import { listSwitchesBashParts } from './bash/switches.ts';
 import { renderTargetHealthBash } from './bash/target-health.ts';
 import { CACHES_BASH, SWITCH_LISTENER_BASH, VERIFY_TRAFFIC_BASH, WORKERS_BASH } from './bash/traffic.ts';
 import { renderOwnStepsBash } from './own-steps.ts';
+import { formatPlannedLoss } from './planned-loss.ts';
 import { renderScriptSettings } from './settings.ts';
 
 export const PROMOTE_SCRIPT_NAME = 'promote-dr.sh';
@@ -41,10 +42,7 @@ export function renderRunbookScripts(config: Config, appName: string, app: Appli
     databaseRunbook.manualFailbackSection === null ? help : 'stops and points to runbook.md: this move needs people';
   const promoteUsage: UsageRows = [
     ['', 'checks both regions, and proposes the method that loses the least data'],
-    [
-      'switchover',
-      toPlannedMoveHelp(`planned: ${hasTables(app) ? 'no loss is expected' : 'nothing is lost'}, home must answer`),
-    ],
+    ['switchover', toPlannedMoveHelp('planned: home must answer')],
     ['failover', 'forced: what was not copied is lost'],
   ];
 
@@ -118,7 +116,7 @@ function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): 
     ),
   ];
   return [
-    ...(hasTables(app) ? ["PLANNED_LOSS='No loss is expected, but late table writes may be overwritten'"] : []),
+    `PLANNED_LOSS=${shellQuote(formatPlannedLoss(app))}`,
     HELPERS_BASH,
     CAPACITY_BASH,
     ...new Set(app.services.map((service) => getComputeRules(service).script)),

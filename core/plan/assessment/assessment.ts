@@ -39,7 +39,7 @@ export interface EarlierEvidence {
   /** Readiness's warning that workers read the stream of a global table. Absent in older ledgers. */
   readonly replayWarning?: string;
   /** The database that home's services use, if the standby copies another. Absent before ledger version 12. */
-  readonly uncopiedDatabase?: string;
+  readonly uncopiedDatabase?: string | undefined;
   /** The rules, schedules and mappings that readiness found off in both regions. Absent before ledger version 12. */
   readonly stoppedWorkers?: readonly string[];
   /** What readiness says that a promote would leave behind, worst first. */

@@ -47,6 +47,7 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
     'read-images',
     'read-lock',
     'read-placement',
+    'read-readiness',
     'verify-votes',
   ],
   dataSchema: v.object({

@@ -1,7 +1,8 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
-import { type DrillStepCheckData, formatDrillStepChecks } from '../../../core/base/check-results.ts';
+import { createFailedCheck, type DrillStepCheckData, formatDrillStepChecks } from '../../../core/base/check-results.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { findUncopiedReason } from '../../../core/plan/uncopied-database.ts';
 import { checkDatabase as definition } from '../../../core/steps/check-database/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -18,10 +19,14 @@ export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, 
   atLimit: 'go-on',
   observe: ({ app, now_ms }) =>
     getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms, lagTimeout_ms: LAG_TIMEOUT_MS }),
-  decide: (observation, { app }) => {
+  decide: (observation, { app, operation }) => {
     if (observation?.known === false)
       return { do: 'wait', why: `the database cannot be seen (${observation.why})`, isUnobserved: true };
-    const checks = observation === undefined ? [] : [...getDatabaseRules(app).checkStandby(observation.value)];
+
+    const standbyChecks = observation === undefined ? [] : [...getDatabaseRules(app).checkStandby(observation.value)];
+    // A sound copy of an abandoned database proves nothing.
+    const uncopiedReason = findUncopiedReason(operation.facts);
+    const checks = uncopiedReason === undefined ? standbyChecks : [createFailedCheck('replication', uncopiedReason)];
     return { do: 'done', outcome: 'done', detail: formatDrillStepChecks(checks), data: { checks } };
   },
   perform: async () => undefined,

@@ -11,6 +11,7 @@ import { Guard } from '../../../cli/audit/guard.ts';
 import type { Audit } from '../../../cli/audit/result.ts';
 import { type AuditSource, runAudit } from '../../../cli/audit/run.ts';
 import { formatAudit } from '../../../cli/audit/text.ts';
+import { nameDatabaseAtHome } from '../../../sandbox/explorer/restored-database.ts';
 import { removeGuardAfterEach, serve, stubEnvironment } from '../audit-servers.ts';
 import { type CliWorld, openCliWorld, READS } from '../world.ts';
 
@@ -63,6 +64,19 @@ test('the audit reports a healthy application as ready, and sends only read call
   expect(toExitStatus(result, false)).toBe(0);
   expect(cli.world.calls.slice(before).filter(({ action }) => !READS.test(action))).toEqual([]);
   expect(formatAudit({ ...result, notChecked: ['a\u001b[2J\nb: READY'] })).toContain('a [2J\n           b: READY');
+});
+
+test('the audit states no figure for the loss if home uses a restored database', async () => {
+  const [app] = cli.world.applications;
+  if (app === undefined) throw new Error('the example has no application');
+  const { operations } = app.services.ecs.service;
+  const original = { ...operations };
+  onTestFinished(() => void Object.assign(operations, original));
+  const auditShop = async () => (await audit(inChangedFile('', ''))).applications[0];
+  expect(await auditShop()).toMatchObject({ promote: { loss_s: expect.any(Number) } });
+
+  nameDatabaseAtHome(app, 'shop-restored');
+  expect(await auditShop()).toMatchObject({ verdict: 'not-ready', promote: { loss_s: null } });
 });
 
 test('the audit reports a failure for each resource that has no standby', async () => {

@@ -18,7 +18,7 @@ start_user_services
 run_own_capacity
 each_home_listener open_listener
 check_target
-confirm "A SWITCHOVER of $APP brings $\{MOVED_PARTS:-writer and users} home. $\{PLANNED_LOSS:-Nothing is lost}; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
+confirm "A SWITCHOVER of $APP brings $\{MOVED_PARTS:-writer and users} home. $PLANNED_LOSS; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
 fence_workers
 [ -n "$\{NO_DATABASE:-}" ] || print_heading 'Move the writer'
 start_database_move switchover

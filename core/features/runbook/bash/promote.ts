@@ -6,7 +6,7 @@ export const PROMOTE_MAIN_BASH = bash`
 move_planned() {
   check_entrances
   ADVICE_IF_REFUSED="If it hangs or home dies meanwhile, and losing data is better than waiting: bash $SCRIPT failover"
-  confirm "A SWITCHOVER of $APP from $FROM to $TO. $\{PLANNED_LOSS:-Nothing is lost}; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
+  confirm "A SWITCHOVER of $APP from $FROM to $TO. $PLANNED_LOSS; $\{PLANNED_EFFECT:-writes fail for one to three minutes}." "$APP"
   start_user_services
   run_own_capacity
   check_target

@@ -26,6 +26,12 @@ test.each([
   expect(listCountChanges(withWorkers(workers), mode)).toEqual(changes);
 });
 
+test('the runbook expects no loss only from the database that it moves', () => {
+  expect(renderRunbookPage('shop', shop())).toContain(
+    'No loss is expected if home still uses the database in muster.yaml',
+  );
+});
+
 test('the runbook scales home out before taking the standby out of rotation', () => {
   const app = withWorkers(['orders']);
   const traffic = { ...recordTraffic(app.traffic), standbyCheckId: 'check-1' };
