@@ -64,7 +64,7 @@ test.each(['healthy', 'lost'])('a restore that is found after the plan needs a n
 });
 
 test.each([false, true])('a failback’s loss is unknown until home is repaired: %s', async (isRepaired) => {
-  await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), async (story) => {
+  const broken = await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), async (story) => {
     await useAtHome(story, 'shop-restored');
     await story.run('promote shop');
     const dialog = await story.look('failback shop');
@@ -76,6 +76,7 @@ test.each([false, true])('a failback’s loss is unknown until home is repaired:
     expect(story.listOperations().at(-1)?.ended?.report?.rpo_s).toBe(isRepaired ? 0 : null);
     if (!isRepaired) expect(listPromises(dialog, await story.look('report shop'), story.readSlack())).toEqual([]);
   });
+  expect(broken).toEqual([]);
 });
 
 test('the list and the terminal state no figure for the loss', async () => {
@@ -83,7 +84,7 @@ test('the list and the terminal state no figure for the loss', async () => {
   const principal = 'arn:aws:iam::111122223333:user/ana';
   Object.assign(config.people['ana'] ?? {}, { aws: [principal] });
 
-  await tellStory(config, async (story) => {
+  const broken = await tellStory(config, async (story) => {
     await useAtHome(story, 'shop-restored');
     const terminal = new TerminalUser(story.world, principal);
     const { applications } = JSON.parse((await terminal.type('status', { json: true })).out);
@@ -95,15 +96,17 @@ test('the list and the terminal state no figure for the loss', async () => {
       expect(listPromises(out)).toEqual([]);
     }
   });
+  expect(broken).toEqual([]);
 });
 
 test('a drill fails its check of the database', async () => {
-  await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), async (story) => {
+  const broken = await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), async (story) => {
     await useAtHome(story, 'shop-restored');
     const drill = await story.run('drill shop');
     expect(JSON.stringify(drill?.steps.get('check-database'))).toContain(REASON);
     expect(listPromises(story.readSlack())).toEqual([]);
   });
+  expect(broken).toEqual([]);
 });
 
 test('a group shows the unknown loss as its worst, and a live drill is refused', async () => {
