@@ -7,11 +7,15 @@ import { getComputeKind, isWorker } from '../world/kinds/compute.ts';
 import { upsertRecords } from './move-by-hand.ts';
 import type { Stage, Trouble } from './stage.ts';
 
-const PAGE = { DNSName: 'd111111abcdef8.cloudfront.net', HostedZoneId: 'Z2FDTNDATAQYW2', EvaluateTargetHealth: false };
+export const PAGE = {
+  DNSName: 'd111111abcdef8.cloudfront.net',
+  HostedZoneId: 'Z2FDTNDATAQYW2',
+  EvaluateTargetHealth: false,
+};
 const PAGE_ADDRESS = '198.51.100.77';
 
-/** Points the application's names at a maintenance page on CloudFront, which answers 503. */
-function showMaintenancePage(stage: Stage): Promise<unknown> {
+/** Points home's record sets at a maintenance page on CloudFront, which answers 503. */
+export function showMaintenancePage(stage: Stage): Promise<unknown> {
   const { application } = stage.app;
   const { awsName, hostAt } = application;
   const page = { addresses: [PAGE_ADDRESS], hostedZoneId: PAGE.HostedZoneId, healthy: true };
@@ -22,7 +26,7 @@ function showMaintenancePage(stage: Stage): Promise<unknown> {
   const sets = recordsOf(stage.world, stage.app, stage.now_ms()) as ResourceRecordSet[];
   const point = (set: ResourceRecordSet): ResourceRecordSet =>
     set.AliasTarget ? { ...set, AliasTarget: PAGE } : { ...set, ResourceRecords: [{ Value: PAGE.DNSName }] };
-  return upsertRecords(stage, sets.map(point));
+  return upsertRecords(stage, sets.filter(({ Failover }) => Failover !== 'SECONDARY').map(point));
 }
 
 /** Starts more serving tasks in the standby than Muster would. */

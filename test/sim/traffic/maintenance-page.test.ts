@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { type RecordSet, summarizeRecordSet } from '../../../core/aws/record-sets.ts';
 import { upsertRecords } from '../../../sandbox/explorer/move-by-hand.ts';
+import { PAGE, showMaintenancePage } from '../../../sandbox/explorer/work-by-hand.ts';
 import { recordsOf } from '../../../sandbox/rehearsal/led.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
@@ -10,30 +11,12 @@ import type { Story } from '../stories/story.ts';
 import { playWithinRules } from '../stories/within-rules.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
-const PAGE = { DNSName: 'd111111abcdef8.cloudfront.net', HostedZoneId: 'Z2FDTNDATAQYW2', EvaluateTargetHealth: false };
-const PAGE_ADDRESS = '198.51.100.77';
 
 const readSets = (story: Story) => recordsOf(story.world, story.app, story.now_ms()) as readonly RecordSet[];
 const readTargets = (story: Story): string[] => readSets(story).map((set) => summarizeRecordSet(set).target);
 
-/** People point home's record sets at a page on CloudFront, which answers 503. */
 async function showPage(story: Story): Promise<void> {
-  const { application } = story.app;
-  const { awsName, hostAt } = application;
-  application.awsName = (name, at_ms) =>
-    name.startsWith(PAGE.DNSName)
-      ? { addresses: [PAGE_ADDRESS], hostedZoneId: PAGE.HostedZoneId, healthy: true }
-      : awsName(name, at_ms);
-  application.hostAt = (address) =>
-    address === PAGE_ADDRESS
-      ? { region: 'eu-west-1', respond: () => ({ status: 503, headers: {}, body: new Uint8Array() }) }
-      : hostAt(address);
-  await upsertRecords(
-    story,
-    readSets(story)
-      .filter(({ Failover }) => Failover !== 'SECONDARY')
-      .map((set) => ({ ...set, AliasTarget: PAGE })),
-  );
+  await showMaintenancePage(story);
   story.note('people show a maintenance page', 'hand');
   await story.wait(1);
 }
