@@ -67,6 +67,20 @@ describe.each<[string, typeof planRollback]>([
     const { calls } = await restore(plan(fence('web', ...found), app), answers);
     expect(calls).toMatchObject([{ input: { MinCapacity, MaxCapacity } }, { input: { desiredCount } }]);
   });
+  test('has the bounds and the suspension from before the fence, although people changed them under it', async () => {
+    const stops = [
+      { min: 2, desired: 6, max: 9, suspended: ['ScheduledScalingSuspended'] },
+      { min: 5, desired: 5, max: 40, suspended: [] },
+    ].map((before, index) => acted('fence', END, 70 + index, changeOf('ecs web', HOME, { before })));
+    const { calls } = await restore(plan(operationWith(stops), app), { RegisterScalableTarget: {}, UpdateService: {} });
+    expect(inputsOf(calls, 'RegisterScalableTarget')).toMatchObject([
+      {
+        MinCapacity: 2,
+        MaxCapacity: 9,
+        SuspendedState: { ScheduledScalingSuspended: true, DynamicScalingOutSuspended: false },
+      },
+    ]);
+  });
   test('a worker that people had stopped stays off, although something started it under the fence', () => {
     expect(plan(fence('orders', OFF, USUAL), app)).toMatchObject([{ change: { before: { desired: 0 } } }]);
   });
@@ -118,6 +132,19 @@ test('a switch of the team, such as a CDN’s origin, is told the region and not
   const payload = String(calls[0]?.input['Payload']);
   expect(JSON.parse(payload)).toMatchObject({ from: STANDBY, to: HOME });
   expect(payload).not.toContain('maintenance');
+});
+
+test('a switch of the team is set back even if people have since pointed it elsewhere', async () => {
+  const functions = { observe: 'look', set: 'set', application: 'shop', regions: [HOME, STANDBY] } as const;
+  const config = { kind: 'function', name: 'cdn', function: functions } as const;
+  const change = changeOf('switch cdn', 'global', { before: HOME, after: STANDBY });
+  let leadsTo: readonly string[] = [];
+  const Invoke = ({ FunctionName, Payload }: { FunctionName: string; Payload: string }) => {
+    if (FunctionName === functions.set) leadsTo = [JSON.parse(String(Payload)).to];
+    return { Payload: JSON.stringify({ leadsTo }) };
+  };
+  await restore([{ kind: 'switch', switch: config, side: 'home', role: 'active', change }], { Invoke });
+  expect(leadsTo).toEqual([HOME]);
 });
 
 test('a drill’s test record stays if people have pointed it elsewhere', async () => {

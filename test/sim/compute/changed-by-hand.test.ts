@@ -65,6 +65,29 @@ test('a rule that people switch on in a fenced home gets the same notice', async
   expect(broken).toEqual([]);
 });
 
+test.each([
+  ['on', 'ENABLED'],
+  ['off', 'DISABLED'],
+])('if people had switched home’s rule %s, an unfence leaves it %s', async (position, State) => {
+  await tellStory(buildWorkers(1, 'replica'), async (story) => {
+    const { config, services } = story.app;
+    const callRule = (region: string, action: string) =>
+      story.callByHand(region, services.eventbridge.service, action, { Name: 'billing' });
+    if (position === 'off') await callRule(config.home, 'DisableRule');
+    const wake = await story.begin('home-lost');
+    await story.wait(1);
+    await story.run('promote shop');
+    wake();
+    await story.wait(3);
+    expect(await callRule(config.home, 'DescribeRule')).toMatchObject({ State: 'DISABLED' });
+
+    await callRule(config.standby, 'DisableRule');
+    expect((await story.run('unfence shop'))?.ended?.outcome).toBe('succeeded');
+    await story.wait(2);
+    expect(await callRule(config.home, 'DescribeRule')).toMatchObject({ State });
+  });
+});
+
 test('a worker that Muster stops keeps running once people follow its message', async () => {
   const broken = await tellStory(buildWorkers(1), async (story) => {
     expect(await story.ask('promote shop')).not.toContain('This move starts');

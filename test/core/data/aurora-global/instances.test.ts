@@ -7,7 +7,7 @@ import { parseConfig } from '../../../../core/config/parse.ts';
 import type { AuroraConfig } from '../../../../core/data/aurora-global/config.ts';
 import { formatFirstInstanceCommand, planAddedInstance } from '../../../../core/data/aurora-global/instances.ts';
 import { getDatabaseRules } from '../../../../core/data/kinds.ts';
-import { database, STANDBY_CLUSTER, shop, YAML } from '../../fixture.ts';
+import { database, planned, STANDBY_CLUSTER, shop, YAML } from '../../fixture.ts';
 
 test.each([
   ['db.t4g.medium', 4],
@@ -109,4 +109,15 @@ test('refuses to promote a headless standby cluster without `addInstance`', () =
   expect(JSON.stringify(getDatabaseRules(shop()).planPromote(facts, 'proposed'))).toMatch(
     /aws rds create-db-instance .* --engine aurora-mysql --db-instance-class db.r7g.4xlarge.*database.addInstance/,
   );
+});
+
+test.each([
+  ['a fresh read, if people have resized it since the hourly sample', { class: 'db.r6g.large' }, 'db.r6g.large'],
+  ['the hourly sample, if home does not answer', undefined, 'db.r6g.8xlarge'],
+])('a plan takes the size of home’s instance from %s', (_, freshSize, expectedClass) => {
+  const topology = {
+    homeInstance: { class: 'db.r6g.8xlarge' },
+    database: known(database({ homeInstance: freshSize })),
+  };
+  expect(planned(freshSize ? 'healthy' : 'lost', { topology }).facts.homeInstance).toEqual({ class: expectedClass });
 });

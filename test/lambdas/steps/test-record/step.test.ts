@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { DrillConfig } from '../../../../core/base/config/drill.ts';
 import { testRecord } from '../../../../lambdas/steps/test-record/step.ts';
 import { shop } from '../../../core/fixture.ts';
-import { fakeAws } from '../../aws.ts';
+import { fakeAws, inputsOf } from '../../aws.ts';
 import { connect, net } from '../../web.ts';
 import { looking } from '../observe-context.ts';
 
@@ -28,4 +28,20 @@ test.each([
   expect(testRecord.decide(await testRecord.observe(context), context)).toMatchObject({
     data: { checks: [{ result }] },
   });
+});
+
+test('a drill never replaces a record that people have created under its name', async () => {
+  const set = { Name: `${NAME}.`, Type: 'A', AliasTarget: { DNSName: 'theirs.example' } };
+  const calls = fakeAws({ ListResourceRecordSets: { ResourceRecordSets: [set] }, ChangeResourceRecordSets: {} });
+  const { context } = looking('test-record', 0, { app });
+  expect(testRecord.decide(await testRecord.observe(context), context)).toMatchObject({
+    do: 'done',
+    data: { checks: [{ result: 'fail' }] },
+  });
+
+  // If people create it right after Muster's read, Route 53 refuses a CREATE.
+  await testRecord.perform(NAME, context);
+  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject([
+    { ChangeBatch: { Changes: [{ Action: 'CREATE' }] } },
+  ]);
 });
