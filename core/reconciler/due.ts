@@ -9,6 +9,7 @@ import {
   isSuccessfulMove,
   mayHaveMovedApplication,
 } from '../engine/intent.ts';
+import { canRollbackWait } from '../engine/kept-capacity.ts';
 import type { Operation } from '../engine/operation.ts';
 import { hasSetRotation } from '../engine/rotation.ts';
 import { getStepData } from '../engine/runner/step-data.ts';
@@ -37,8 +38,7 @@ export function findDueRollback(
     if (ended === undefined || settings.length === 0 || rollback?.left.length === 0) continue;
     // The reconciler cleans up drills separately. Older rollbacks must wait until that is done.
     if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back') return undefined;
-    const shouldKeepPrewarm =
-      ended.outcome === 'expired' && rollback === undefined && settings.every(({ side }) => side === 'standby');
+    const shouldKeepPrewarm = ended.outcome === 'expired' && rollback === undefined && canRollbackWait(settings);
     const dueAt_ms = Date.parse(ended.at) + (shouldKeepPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
     if (now_ms < dueAt_ms) return undefined;
     if (isAdjustmentDue(dueAt_ms, rollback, now_ms)) return operation;

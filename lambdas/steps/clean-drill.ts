@@ -1,5 +1,6 @@
 import type { Adjustments } from '../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { withKeepRules } from '../../core/engine/kept-capacity.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { planRollback } from '../../core/engine/undo.ts';
 import type { Guard } from './guard.ts';
@@ -16,7 +17,7 @@ export async function rollBackDrill(
   guard: Guard,
   now_ms: number,
 ): Promise<Adjustments | undefined> {
-  const statesToRestore = planRollback(drill, app);
+  const statesToRestore = withKeepRules(planRollback(drill, app), drill, drill.ended?.outcome);
   if (statesToRestore.length === 0) return undefined;
   const canRollBack = (kind: string): boolean => kind === 'record' || blockingOperationId === undefined;
   const adjustments = await applySettings(

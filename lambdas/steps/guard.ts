@@ -4,7 +4,12 @@ import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import { withUsersInBothRegions } from '../../core/plan/placement/both-regions.ts';
 import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/placement/home.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
-import { checkGuardedChange, type GuardedChange, type GuardRefusal } from '../../core/steps/guard.ts';
+import {
+  checkGuardedChange,
+  type GuardedChange,
+  type GuardRefusal,
+  mayLowerOthersCount,
+} from '../../core/steps/guard.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { loadOperation } from '../engine/ledger.ts';
 import { AWS_OBSERVER } from '../engine/observer.ts';
@@ -54,8 +59,11 @@ export function createGuard(
   };
 
   const check: Guard['check'] = async (change) => {
+    const dependsOnOutage =
+      change.kind === 'lower-capacity' &&
+      (change.keep?.isKeptInOutage || mayLowerOthersCount(change, await observePlacement()));
     // In a partial outage, a single health check often passes.
-    if (change.kind === 'lower-capacity' && change.keep?.isKeptInOutage && checkCount < COUNTED_CHECKS) {
+    if (dependsOnOutage && checkCount < COUNTED_CHECKS) {
       checkCount = COUNTED_CHECKS;
       freshUntil_ms = 0;
     }

@@ -23,7 +23,9 @@ function formatKeptCapacity(kept: Adjustments['left']): string {
   const [first] = kept;
   if (first === undefined || !('says' in first.why)) return '';
   const names = kept.map(({ resource }) => quoteText(formatResource(resource), 300)).join(', ');
-  return ` *Kept in ${first.region}, in case you move by hand:* ${names}. ${quoteText(first.why.says, 300)}.`;
+  const hasCustomStep = kept.some(({ resource }) => resource.kind === 'function');
+  const customStepText = hasCustomStep ? ' Your own step is undone as soon as home answers.' : '';
+  return ` *Kept in ${first.region}, in case you move by hand:* ${names}. ${quoteText(first.why.says, 300)}.${customStepText}`;
 }
 
 /** Returns the thread's line on the scale-in of `region` after `bake_minutes`, including changes that could not be made. */

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { OwnStepEvent } from '../../../core/aws/changes.ts';
 import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { restoreHome, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
@@ -102,6 +103,39 @@ describe('capacity that people may need for a move by hand', () => {
     const calls = fakeAws(ANSWERS);
     await run(rollBackEndedOperation, { operations: [...watch.operations, ...older.watch.operations] });
     expect(formatCalls(calls)).toEqual(['us-east-1 orders 3']);
+  });
+});
+
+describe('a custom step, which may have started workers,', () => {
+  const call = { version: 1, do: 'run', point: 'capacity', from: HOME, to: STANDBY } as OwnStepEvent;
+  const change = { resource: resource('function jobs'), region: STANDBY, before: 'undone', after: 'called', call };
+  const called = acted('own-capacity', { kind: 'call-function', name: 'jobs', region: STANDBY }, 70, change);
+  const begun = [prewarmed(10), ...approvedBy(60), called];
+  const UNDO = { Invoke: { Payload: '{"status":"done"}' } };
+  const UNDONE = { set: ['us-west-2 Invoke'], left: ['web kept'] };
+
+  test.each(['aborted', 'failed', 'expired'] as const)('stays only while home is lost (%s)', async (outcome) => {
+    const { minute } = await stage(rollBackEndedOperation, [...begun, end(outcome, 500)]);
+    expect(await minute({ ...AT_HOME, home: 'lost' }, UNDO)).toMatchObject({
+      set: [],
+      left: ['jobs kept', 'web kept'],
+    });
+    expect(await minute({ ...AT_HOME, home: { door: 'silent' } }, UNDO)).toMatchObject(UNDONE);
+  });
+  test.each<[string, Where]>([
+    ['only home’s application fails', { ...AT_HOME, home: { door: 'silent' } }],
+    ['people have raised a count', { ...AT_HOME, standby: { web: 9 } }],
+  ])('is undone at once if %s', async (_, where) => {
+    const { minute } = await stage(rollBackEndedOperation, [...begun, end('aborted', 500)]);
+    expect(await minute(where, UNDO)).toMatchObject(UNDONE);
+  });
+  test('does not wait for the kept capacity of a newer promote', async () => {
+    const older = await found([...begun, end('aborted', 500)], 560);
+    const { run, watch } = await found([prewarmed(10), end('aborted', 500)], 560);
+    place({ ...AT_HOME, standby: { web: 9 } });
+    const calls = fakeAws(UNDO);
+    await run(rollBackEndedOperation, { operations: [...watch.operations, ...older.watch.operations] });
+    expect(formatCalls(calls)).toEqual(UNDONE.set);
   });
 });
 

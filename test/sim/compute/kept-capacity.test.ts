@@ -134,20 +134,38 @@ test('ok-drill: a drill rolls back at once, even in an outage', () =>
     expect(readCounts(story)).toEqual([1]);
   }));
 
+test('a drill leaves the tasks that people start in an outage, and lowers them after it', () =>
+  tell(WARM, async (story) => {
+    await story.ask('drill shop');
+    await story.attendUntil(() => readCounts(story)[0] !== 1);
+    const heal = await story.begin('home-answers-503');
+    await scaleWeb(story, 9);
+    await story.people.attend('approve', 10);
+    await story.wait(2);
+    expect(readCounts(story)).toEqual([9]);
+    expect(story.readSlack()).toMatch(KEPT);
+    heal();
+    await story.wait(2);
+    expect(readCounts(story)).toEqual([1]);
+  }));
+
 test('ok-workers-stop: workers stop at once, while tasks and a custom step’s capacity wait for home', () => {
   const steps = { capacity: OWN_STEPS.capacity };
   const config = changeShop(buildShop('aurora', 'ecs', 'worker', 'mapping'), (shop) => ({ ...shop, steps }));
   return tell(config, async (story) => {
     const countUndos = (): number => story.world.ownCalls.filter((call) => call.do === 'undo').length;
     denyFailover(story);
-    await request(story, 'home-lost');
+    const wake = await request(story, 'home-lost');
     await approve(story);
     await story.wait(3);
     expect(readCounts(story)).toEqual([6, 2]);
     await abort(story);
     expect([readCounts(story), countUndos()]).toEqual([[6, 0], 0]);
-    story.setHomeServes(true);
-    await story.wait(7);
+    expect(story.readSlack()).toContain('Your own step is undone as soon as home answers');
+    wake();
+    await story.wait(1.5);
+    expect([readCounts(story), countUndos()]).toEqual([[6, 0], 1]);
+    await story.wait(5.5);
     expect([readCounts(story), countUndos()]).toEqual([[1, 0], 1]);
     expect(story.history.flatMap(({ workers }) => workers).filter(({ regions }) => regions.length > 1)).toEqual([]);
   });
