@@ -3,6 +3,7 @@ import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
+import { playWithinRules } from '../stories/within-rules.ts';
 
 async function scale(story: Story, name: string, side: 'home' | 'standby', count: number): Promise<void> {
   const { app } = story;
@@ -69,7 +70,7 @@ test.each([
   ['on', 'ENABLED'],
   ['off', 'DISABLED'],
 ])('if people had switched home’s rule %s, an unfence leaves it %s', async (position, State) => {
-  await tellStory(buildWorkers(1, 'replica'), async (story) => {
+  await playWithinRules(buildWorkers(1, 'replica'), async (story) => {
     const { config, services } = story.app;
     const callRule = (region: string, action: string) =>
       story.callByHand(region, services.eventbridge.service, action, { Name: 'billing' });
