@@ -100,7 +100,11 @@ export function decideStopWrites(
   const hasBegunStopping = (state?.acts.length ?? 0) > 0;
   const tableBlockers = listTableBlockers(tables, plan);
   if (!hasBegunStopping && tableBlockers.length > 0)
-    return waitOrPause(`${plan.from} still serves users: ${tableBlockers.join('; ')}`, true);
+    return waitOrPause(`Muster waits before it stops ${plan.from}: ${tableBlockers.join('; ')}`, true);
+
+  // A region that has only just come back may have a backlog that its metrics do not show yet.
+  if (!hasBegunStopping && operation.lostRegion?.region === plan.from)
+    return waitOrPause(`Muster waits until ${plan.from} answers steadily before it stops it`);
 
   const { changes, fence, detail } = decideFence(oldRegionFence, getStopScope(context));
   if (changes.length > 0) return { do: 'change', changes, canStall: true };
