@@ -1,4 +1,6 @@
+import { canOfferAbort } from '../../core/engine/approvals/open-choices.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { isAskingAboutStall } from '../../core/engine/runner/stall.ts';
 import { exceedsApproval, type Property } from './properties.ts';
 import type { World } from './world.ts';
 
@@ -39,7 +41,7 @@ export const EXCEPTIONS: readonly Exception[] = [
     name: 'failed-try-takes-effect',
     excuses: ['loss-at-move'],
     source: [DATABASES, 'A call that failed may still take effect'],
-    applies: ({ effect }) => effect?.answer === 'late-effect',
+    applies: ({ effect }) => effect?.answer === 'late-effect' || effect?.wasHomeWriting === false,
   },
   {
     name: 'effect-after-abort',
@@ -74,6 +76,16 @@ export const EXCEPTIONS: readonly Exception[] = [
     excuses: ['one-approval'],
     source: ['docs/reference/configuration.md', 'Maximum age of the approval, and of the facts behind it'],
     applies: ({ approvedLoss_s, path }) => approvedLoss_s === null && path.includes('expire'),
+  },
+  {
+    name: 'abort-is-the-offer',
+    excuses: ['answer-helps'],
+    source: [DATABASES, 'Muster has stopped a healthy region, or a lost one answers again | Abort'],
+    applies: ({ hasReturned, home }, operation) =>
+      hasReturned &&
+      home === 'impaired' &&
+      canOfferAbort(operation) &&
+      isAskingAboutStall(operation.steps.get('promote-database')),
   },
   {
     name: 'home-has-returned',

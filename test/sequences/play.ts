@@ -24,6 +24,7 @@ import {
   advanceWorld,
   areUsersServed,
   getLoss_s,
+  isHomeWriting,
   NEVER,
   stopTasks,
   TICKS_PER_MINUTE,
@@ -55,7 +56,13 @@ function receiveTry(world: World, method: DatabaseMethod, report: Report): Answe
 
   const at_s = world.now_s + (EFFECT_DELAYS_S[answer] ?? NEVER);
   if (at_s < (world.effect?.at_s ?? NEVER))
-    world.effect = { at_s, answer, canLose, wasExcessive: exceedsApproval(world) };
+    world.effect = {
+      at_s,
+      answer,
+      canLose,
+      wasExcessive: exceedsApproval(world),
+      wasHomeWriting: isHomeWriting(world),
+    };
   return answer;
 }
 

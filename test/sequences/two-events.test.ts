@@ -15,6 +15,7 @@ test('the properties of the database call hold for every sequence of two events'
 
 test.each([
   'lost/5xx returns-impaired cut replication-stops returns',
+  'fence-refused/busy cut wait approve expire',
   'replica-planned/5xx wait lost returns-impaired expire',
   'fence-refused/busy wait crash returns fence-breaks',
 ])('they hold for a longer sequence that once failed: %s', async (sequence) => {

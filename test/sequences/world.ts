@@ -67,6 +67,7 @@ export interface World {
     readonly answer: Answer;
     readonly canLose: boolean;
     readonly wasExcessive: boolean;
+    readonly wasHomeWriting: boolean;
   };
   stepAwayUntil_s: number;
 

@@ -74,7 +74,23 @@ describe('the loss counts until home has stopped writing', () => {
     expect(broken).toEqual([]);
   });
 
-  test('so may a lost home that came back, refused its fence, and is then cut off', async () => {
+  test('its writes still count after a new plan has called it lost', async () => {
+    const broken = await tellStory(REPLICA, async (story) => {
+      await story.begin('home-changes-fail');
+      await forceIntoErrors(story);
+      await story.begin('cut');
+      await waitUntil(story, () => getMove(story).rounds.at(-1)?.isRenewal, 6);
+      await story.wait(13);
+      await approve(story);
+      expect(getMove(story).facts.verdict).toBe('lost');
+
+      await waitUntil(story, () => getMove(story).rounds.length === 3, 8);
+      expect(getMove(story).rounds.at(-1)?.why).toContain('of writes may be lost now');
+    });
+    expect(broken).toEqual([]);
+  });
+
+  test('a lost home that came back and refused its fence may take writes when it is cut off', async () => {
     const broken = await tellStory(AURORA, async (story) => {
       await loseHome(story);
       const healCalls = await promoteInto(story, failMoveCalls('500'));
