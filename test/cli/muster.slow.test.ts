@@ -1,10 +1,12 @@
 import { spawnSync } from 'node:child_process';
+import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 
-function muster(args: readonly string[], input = '') {
+function muster(args: readonly string[], input = '', cwd = '.') {
   const { PATH, NODE_COMPILE_CACHE } = process.env;
   const env = { PATH, NODE_COMPILE_CACHE, HOME: '/nonexistent', AWS_EC2_METADATA_DISABLED: 'true' };
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['cli/muster.ts', ...args], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [resolve('cli/muster.ts'), ...args], {
+    cwd,
     env,
     input,
     encoding: 'utf8',
@@ -35,6 +37,13 @@ test.each([
   expect(said[0]).toMatch(wrong);
   expect(said.length).toBeLessThanOrEqual(2);
   expect(said.join('\n')).not.toMatch(/ENOENT|EISDIR|ENOTDIR|\n\s+at /);
+});
+
+test('a rehearsal says so if it plays the example, and keeps that out of its JSON', () => {
+  const { status, out, said } = muster(['rehearse', 'drill', '--json'], '', 'docs');
+
+  expect([status, typeof JSON.parse(out)]).toEqual([0, 'object']);
+  expect(said).toEqual([expect.stringContaining('no muster.yaml, so Muster plays its example')]);
 });
 
 test('muster prints its version, a command’s help and a valid shell completion script', () => {
