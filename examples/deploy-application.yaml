@@ -12,10 +12,10 @@ jobs:
     env:
       REGION: ${{ matrix.region }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
+      - uses: actions/checkout@v6
         with: { repository: example/our-muster, path: muster } # the repository of muster.yaml
-      - uses: aws-actions/configure-aws-credentials@v4
+      - uses: aws-actions/configure-aws-credentials@v6
         with:
           role-to-assume: arn:aws:iam::111122223333:role/shop-deploy
           role-session-name: github

@@ -8,8 +8,8 @@ jobs:
     runs-on: ubuntu-latest
     permissions: { id-token: write, contents: read }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with: { node-version: 24 }
       - run: npm ci
       - name: Would it deploy?
@@ -18,7 +18,7 @@ jobs:
         run: npx --no-install muster rehearse --all
       - name: Rehearse the way back
         run: npx --no-install muster rehearse failback --all
-      - uses: aws-actions/configure-aws-credentials@v4
+      - uses: aws-actions/configure-aws-credentials@v6
         with:
           role-to-assume: arn:aws:iam::111122223333:role/muster-doctor # ReadOnlyAccess, and never a secret
           aws-region: us-west-2
@@ -26,5 +26,5 @@ jobs:
         run: npx --no-install muster doctor --before-deploy
       - name: What Terraform deploys
         run: npx --no-install muster package --out muster
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with: { name: muster, path: muster }

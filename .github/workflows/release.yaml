@@ -13,10 +13,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 20
       - name: Compare the tag with the version
@@ -38,7 +38,7 @@ jobs:
           sha256sum "muster-$version.tgz" >"muster-$version.tgz.sha256"
       # Only fixed runs, so that a tag always gives the same result.
       - run: npm run test:stories
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: release
           path: ${{ runner.temp }}/release
@@ -49,7 +49,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: release
       - run: gh release create "$GITHUB_REF_NAME" muster-*.tgz muster-*.tgz.sha256 --verify-tag --notes-file notes.md
