@@ -9,6 +9,7 @@ import { NODE_VARIABLES } from '../core/operations/functions.ts';
 import { type Bundle, buildDeployed, buildDirect } from './build.ts';
 import { buildBrowser } from './build-browser.ts';
 import { formatLicences } from './licences.ts';
+import { formatSbom } from './sbom.ts';
 import { SDK_MODEL_NAMESPACE, sdkModels } from './sdk-models.ts';
 import { ROOT, unlessUnchanged, writeWhole } from './unless-unchanged.ts';
 
@@ -137,9 +138,11 @@ export async function buildPackage(): Promise<void> {
   const direct = await buildDirect();
   await packDirectBundles(direct);
   const browserFiles = await buildBrowser();
+
   const functionFiles = [...deployed, ...direct].flatMap(({ inputs }) => inputs);
-  const licences = formatLicences([...entryFiles, ...functionFiles, ...browserFiles]);
-  await writeWhole(join(DIST, 'THIRD-PARTY-LICENSES.txt'), licences);
+  const bundledFiles = [...entryFiles, ...functionFiles, ...browserFiles];
+  await writeWhole(join(DIST, 'THIRD-PARTY-LICENSES.txt'), formatLicences(bundledFiles));
+  await writeWhole(join(DIST, 'muster.cdx.json'), formatSbom(bundledFiles));
 }
 
 if (import.meta.main) {

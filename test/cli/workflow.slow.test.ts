@@ -10,6 +10,7 @@ import { getSecretName } from '../../core/base/secrets.ts';
 import { anchorsOf, blocksOf, prose } from '../contract/markdown.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from '../infra/unzip.ts';
+import { listCycloneDxErrors } from '../scripts/cyclonedx.ts';
 import { openCompanyProxy, renderFirewall } from './access/company-proxy.ts';
 import { openTeam, type Team } from './team.ts';
 import { type CliWorld, openCliWorld, READS } from './world.ts';
@@ -80,6 +81,16 @@ test('the installed package has the versions and licences of the packages that i
     expect(text).toContain(`\n${name}@${devDependencies[name]} (MIT)\n`);
   expect(text).toContain('Permission is hereby granted');
   expect(text).not.toMatch(/^(vitest|aws-cdk-lib)@/m);
+});
+
+test('its CycloneDX file passes the schema, and lists the same packages as the licences', () => {
+  const read = (file: string): string => readFileSync(join(team.folder, 'node_modules/muster/dist', file), 'utf8');
+  const sbom: { components: { purl: string }[] } = JSON.parse(read('muster.cdx.json'));
+  const ids = read('THIRD-PARTY-LICENSES.txt').match(/^\S+@\d\S*(?= \()/gm) ?? [];
+
+  expect(listCycloneDxErrors(sbom)).toEqual([]);
+  expect(listCycloneDxErrors({ ...sbom, components: [{ name: 'no type' }] })).not.toEqual([]);
+  expect(sbom.components.map(({ purl }) => purl)).toEqual(ids.map((id) => `pkg:npm/${id.replace(/^@/, '%40')}`));
 });
 
 test('no link or anchor is dead in the installed package', () => {
