@@ -52,6 +52,8 @@ export interface ComputeRules {
   formatStoppingCommand(side: Side, region: string): string;
   /** Returns the commands for a manual restart, which may exist even if Muster itself cannot restart this kind. */
   listRestartCommands(side: Side, region: string): readonly string[];
+  /** Returns, in Markdown, how to restart a service that refuses those commands. */
+  formatRestartFallback?(side: Side, region: string): string;
   /** Returns how to give the service another image without changing its count. Capitals mark what people fill in. */
   formatImageUpdate(side: Side, region: string): string;
   readonly advice: ComputeAdvice;

@@ -32,6 +32,7 @@ import { GROUP_SETTINGS } from './group-settings.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 import { MODE_SETTINGS } from './mode-settings.ts';
 import { createNeighbour } from './neighbour.ts';
+import { RESTART_SETTINGS } from './restart-settings.ts';
 import { OWN_ANSWERS, OWN_STEP_SETS, REPLICA_VERSIONS, SHAPES, STORES } from './setting-values.ts';
 import { SWITCH_SETTINGS } from './switch-settings.ts';
 
@@ -299,6 +300,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   ...ENTRANCE_SETTINGS,
   ...DATABASE_SETTINGS,
   ...MODE_SETTINGS,
+  ...RESTART_SETTINGS,
   gateway: define({
     values: oneIn(6),
     isUnpaired: true,

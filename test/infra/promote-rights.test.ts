@@ -42,6 +42,17 @@ test('a grant keeps exact names when a Deny would also block an application in `
   expect(['prod-a', 'prod-a-eu'].map(mayTag)).toEqual([false, true]);
 });
 
+test('a restart may read target health, but readiness does not demand that of an older role', () => {
+  const config = buildWith({ restartTasks: true });
+  const action = 'elasticloadbalancing:DescribeTargetHealth';
+  const restartGrants = listRoleGrants(config).find((grants) => grants.some(({ sid }) => sid === 'Redeploy'));
+  const demandedActions = listPromoteRights(config).map((right) => right.action);
+
+  expect(restartGrants?.flatMap(({ actions }) => actions)).toContain(action);
+  expect(demandedActions).toContain('ecs:StopTask');
+  expect(demandedActions).not.toContain(action);
+});
+
 test('the ecs:StopTask wildcard excludes an `observe` application without restartTasks', () => {
   const config = buildWith({ mode: 'observe' }, ...Array.from({ length: 3 }, () => ({ restartTasks: true })));
   expect([1, 2].map((nth) => mayAnyRole(config, 'ecs:StopTask', `task/prod-billing-00${nth}/1`))).toEqual([

@@ -33,6 +33,10 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
   listRestartCommands: (side, region) => [
     `${formatUpdateServiceCommand(service[side], region)} --force-new-deployment --query service.serviceName`,
   ],
+  formatRestartFallback: (side, region) => {
+    const options = `--region ${region} --cluster ${shellQuote(service[side].cluster)}`;
+    return `If CodeDeploy or an external controller deploys ${service.name}, run \`aws ecs list-tasks ${options} --service-name ${shellQuote(service[side].service)}\`. Then run \`aws ecs stop-task ${options} --task TASK_ARN\` for one task at a time, and wait until its replacement is healthy.`;
+  },
   formatImageUpdate: (side, region) =>
     `${formatUpdateServiceCommand(service[side], region)} --task-definition FAMILY:REVISION --force-new-deployment # replaces running tasks. If CodeDeploy controls the service, deploy with CodeDeploy`,
   advice: {

@@ -57,6 +57,10 @@ ecs_set_capacity() {
 
 ecs_restart() {
   aws ecs update-service --region "$REGION" --cluster "$CLUSTER" --service "$SERVICE" --force-new-deployment \
-    --query service.serviceName || log "$NAME was not restarted (CodeDeploy's services refuse it): stop its old tasks one by one"
+    --query service.serviceName && return 0
+  log "$NAME was not restarted. ECS refuses this under CodeDeploy or an external controller. There, list the old tasks:"
+  log "aws ecs list-tasks --region $REGION --cluster $CLUSTER --service-name $SERVICE"
+  log "Then stop one at a time, and wait until its replacement is healthy:"
+  log "aws ecs stop-task --region $REGION --cluster $CLUSTER --task TASK_ARN"
 }
 `;

@@ -1,4 +1,9 @@
-import type { LoadBalancer, TaskDefinition } from '@aws-sdk/client-ecs';
+import type {
+  DeploymentConfiguration,
+  DeploymentControllerType,
+  LoadBalancer,
+  TaskDefinition,
+} from '@aws-sdk/client-ecs';
 import * as schemas from '@aws-sdk/client-ecs';
 import type { Service } from '../../service.ts';
 import { remembered } from '../regional/remembered.ts';
@@ -7,6 +12,7 @@ import { ecsOperations } from './operations.ts';
 import { pinDigests } from './revisions.ts';
 import { living, newDeployment, newTask, reconcile, register } from './scheduler.ts';
 import { type EcsOptions, EcsState } from './state.ts';
+import { getDefaultStrategy } from './strategies.ts';
 import { setDesired, setInstances } from './update.ts';
 
 interface SeedEcsService {
@@ -20,7 +26,9 @@ interface SeedEcsService {
   readonly loadBalancers?: readonly LoadBalancer[];
   /** The target groups of its last deployment. If left out, they are those in `loadBalancers`. */
   readonly deployedTo?: readonly LoadBalancer[];
-  readonly controller?: 'ECS' | 'CODE_DEPLOY';
+  readonly controller?: DeploymentControllerType;
+  /** The strategy, its times and its hooks. With an alternate target group, the default is blue/green without a bake. */
+  readonly deploymentConfiguration?: DeploymentConfiguration | undefined;
   readonly launchType?: 'FARGATE' | 'EC2';
   readonly schedulingStrategy?: 'REPLICA' | 'DAEMON';
   /** Makes tasks behind a load balancer drain for the deregistration delay before they stop. Off by default. */
@@ -191,6 +199,7 @@ function seedService(state: EcsState, seed: SeedEcsService): void {
     clusterArn: cluster.arn,
     loadBalancers: seed.loadBalancers ?? [],
     controller: seed.controller ?? 'ECS',
+    deploymentConfiguration: seed.deploymentConfiguration ?? getDefaultStrategy(seed.loadBalancers ?? []),
     // "The Fargate launch type doesn't support the DAEMON scheduling strategy" (API reference, CreateService).
     launchType: seed.launchType ?? (daemon ? 'EC2' : 'FARGATE'),
     schedulingStrategy: seed.schedulingStrategy ?? 'REPLICA',

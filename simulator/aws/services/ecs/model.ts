@@ -1,4 +1,9 @@
-import type { LoadBalancer, TaskDefinition } from '@aws-sdk/client-ecs';
+import type {
+  DeploymentConfiguration,
+  DeploymentControllerType,
+  LoadBalancer,
+  TaskDefinition,
+} from '@aws-sdk/client-ecs';
 import type { Work } from '../regional/work.ts';
 
 export interface TaskState {
@@ -34,6 +39,8 @@ export interface DeploymentState {
   status: 'PRIMARY' | 'ACTIVE';
   rolloutState: 'IN_PROGRESS' | 'COMPLETED' | 'FAILED';
   failedTasks: number;
+  /** How far a deployment that is not rolling has come. Unset until all its tasks are ready. */
+  stage?: 'PRODUCTION_TRAFFIC_SHIFT' | 'BAKE_TIME' | 'CLEAN_UP';
   /** Image URI -> the digest that every task of this deployment starts. */
   readonly digests: Map<string, string>;
 }
@@ -45,7 +52,8 @@ export interface EcsServiceState {
   readonly clusterArn: string;
   /** The load balancers that the service was created with. Its deployments may use the alternate target groups. */
   readonly loadBalancers: readonly LoadBalancer[];
-  readonly controller: 'ECS' | 'CODE_DEPLOY';
+  readonly controller: DeploymentControllerType;
+  readonly deploymentConfiguration: DeploymentConfiguration;
   readonly launchType: 'FARGATE' | 'EC2';
   readonly schedulingStrategy: 'REPLICA' | 'DAEMON';
   /** Whether a task drains for its target groups' deregistration delay before ECS stops it. */

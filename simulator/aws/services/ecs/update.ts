@@ -53,6 +53,11 @@ function newDefinition(
     const message = `Unable to ${what} on services with a CODE_DEPLOY deployment controller. Use AWS CodeDeploy to trigger a new deployment.`;
     throw new AwsError('InvalidParameterException', message);
   }
+  if (service.controller === 'EXTERNAL' && (input.taskDefinition !== undefined || forced))
+    throw new AwsError(
+      'InvalidParameterException',
+      'Unable to deploy services with an EXTERNAL deployment controller.',
+    );
   if (input.taskDefinition === undefined) return forced ? current : undefined;
   const found = state.findTaskDefinition(call.region, input.taskDefinition);
   if (found === undefined) throw new AwsError('ClientException', 'TaskDefinition not found.');

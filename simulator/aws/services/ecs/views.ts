@@ -1,7 +1,7 @@
 import type { Deployment, Service, Task, TaskSet } from '@aws-sdk/client-ecs';
 import type { DeploymentState, EcsServiceState, TaskState } from './model.ts';
 import { getRevisionArn } from './revisions.ts';
-import { alternates, living } from './scheduler.ts';
+import { living } from './scheduler.ts';
 
 /** Defaults of CreateService (API reference, DeploymentConfiguration): a daemon's tasks are replaced in their place. */
 const LIMITS = {
@@ -26,7 +26,7 @@ function counts(tasks: readonly TaskState[]): Counts {
 export function showService(service: EcsServiceState): Service {
   const { running, pending } = counts(service.tasks);
   const primary = service.deployments[0];
-  const codeDeploy = service.controller === 'CODE_DEPLOY';
+  const hasTaskSets = service.controller !== 'ECS';
   return {
     serviceArn: service.arn,
     serviceName: service.name,
@@ -44,11 +44,11 @@ export function showService(service: EcsServiceState): Service {
     deploymentController: { type: service.controller },
     deploymentConfiguration: {
       ...LIMITS[service.schedulingStrategy],
-      ...(alternates(service) ? { strategy: 'BLUE_GREEN' } : {}),
+      ...service.deploymentConfiguration,
     },
-    // A service under CODE_DEPLOY has task sets where others have deployments.
-    deployments: codeDeploy ? [] : service.deployments.map((one) => showDeployment(service, one)),
-    ...(codeDeploy
+    // A service under CODE_DEPLOY or EXTERNAL has task sets where others have deployments.
+    deployments: hasTaskSets ? [] : service.deployments.map((one) => showDeployment(service, one)),
+    ...(hasTaskSets
       ? { taskSets: service.deployments.map((one) => showTaskSet(service, one)) }
       : {
           currentServiceRevisions: service.deployments
