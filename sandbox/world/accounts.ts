@@ -100,7 +100,9 @@ function openAccount(id: string, random: Random, links: AccountLinks & { readonl
     const [, , , region = '', , , name = ''] = arn.split(':');
     lambda.deliver(region, name, event);
   };
-  const services = createRegionalServices(base, { ...links, deliver });
+  const readFunctionLog = (region: string, name: string) =>
+    lambda.find(region, name) && lambda.logs.filter((line) => line.region === region && line.functionName === name);
+  const services = createRegionalServices(base, { ...links, deliver, readFunctionLog });
   const recoveryCluster = createRecoveryCluster(links.clock);
   const route53 = createRoute53({ ...base, routingControls: recoveryCluster });
   return { id, services, route53, recoveryCluster, lambda };

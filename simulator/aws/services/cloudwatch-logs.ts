@@ -1,5 +1,6 @@
 import * as schemas from '@aws-sdk/client-cloudwatch-logs';
 import { AwsError, type Call, type Service } from '../service.ts';
+import { type ReadFunctionLog, searchFunctionLog } from './function-logs.ts';
 import { refuseUnsimulated, required } from './regional/input.ts';
 import type { ServiceOptions } from './regional/options.ts';
 
@@ -36,8 +37,12 @@ const MEMBERS = [
   'startFromHead',
 ];
 
-/** Simulates CloudWatch Logs. Only simulated services write logs, and clients read them with GetLogEvents. */
-export function createCloudWatchLogs(options: Omit<ServiceOptions, 'random' | 'accountId'>): CloudWatchLogs {
+interface LogsOptions extends Omit<ServiceOptions, 'random' | 'accountId'> {
+  readonly readFunctionLog?: ReadFunctionLog;
+}
+
+/** Simulates CloudWatch Logs. Clients read a build's log with GetLogEvents, and search a function's with FilterLogEvents. */
+export function createCloudWatchLogs(options: LogsOptions): CloudWatchLogs {
   const groups = new Map<string, Map<string, Line[]>>();
 
   const linesOf = (input: schemas.GetLogEventsRequest, call: Call): Line[] => {
@@ -71,8 +76,19 @@ export function createCloudWatchLogs(options: Omit<ServiceOptions, 'random' | 'a
     };
   };
 
+  const filterLogEvents = (input: schemas.FilterLogEventsRequest, call: Call): schemas.FilterLogEventsResponse => {
+    const [, name = ''] = /^\/aws\/lambda\/(.+)$/.exec(required(input.logGroupName, 'logGroupName')) ?? [];
+    const lines = options.readFunctionLog?.(call.region, name);
+    if (lines === undefined) throw notFound('group');
+    return searchFunctionLog(lines, input);
+  };
+
   return {
-    service: { id: 'cloudwatch-logs', schemas, operations: { GetLogEvents: getLogEvents } },
+    service: {
+      id: 'cloudwatch-logs',
+      schemas,
+      operations: { GetLogEvents: getLogEvents, FilterLogEvents: filterLogEvents },
+    },
     append: (region, group, stream, lines) => {
       const at_ms = options.clock.now_ms();
       const ingested_ms = at_ms + options.environment.duration_ms('logs.ingestion', 200, 3_000);
