@@ -1,4 +1,6 @@
 import type { Logger } from '@smithy/types';
+import { formatLoggedCall, parseDenial } from '../../core/base/failed-call-log.ts';
+import { logInfo } from './log.ts';
 
 export interface FailedCall {
   /** The service and its operation, such as `KMS DescribeKey`. AWS's errors do not always name them. */
@@ -33,7 +35,31 @@ export const FAILED_CALL_LOGGER: Logger = {
     error?: Error;
   }) => {
     if (error === undefined) return;
-    const call = `${clientName.replace(/Client$/, '')} ${commandName.replace(/Command$/, '')}`;
-    for (const calls of openLists) calls.push({ call, error });
+    const [service, operation] = [clientName.replace(/Client$/, ''), commandName.replace(/Command$/, '')];
+    for (const calls of openLists) calls.push({ call: `${service} ${operation}`, error });
+    logOnce(service, operation, error);
   },
 };
+
+/** Errors that belong to normal work: another writer came first, the failover flag is not set, or a wait has ended. */
+const EXPECTED_PATTERNS = [
+  /^DynamoDB \w+ ConditionalCheckFailedException$/,
+  /^S3 (Head|Get)Object (NotFound|NoSuchKey)$/,
+  /^SFN SendTaskSuccess (TaskTimedOut|TaskDoesNotExist)$/,
+];
+
+const loggedTexts = new Set<string>();
+
+/** Logs each kind of failure once in an execution environment, so that `muster debug` also finds the swallowed ones. */
+function logOnce(service: string, operation: string, error: NodeJS.ErrnoException): void {
+  // The command line uses these clients too, and programs read its output.
+  if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return;
+
+  // A broken connection has only the system's code, such as `ECONNRESET`.
+  const code = error.name === 'Error' ? (error.code ?? error.name) : error.name;
+  if (EXPECTED_PATTERNS.some((pattern) => pattern.test(`${service} ${operation} ${code}`))) return;
+
+  const text = formatLoggedCall({ service, operation, code, denial: parseDenial(error.message) });
+  if (!loggedTexts.has(text)) logInfo(text);
+  loggedTexts.add(text);
+}
