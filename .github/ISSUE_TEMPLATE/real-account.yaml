@@ -4,7 +4,7 @@ body:
   - type: markdown
     attributes:
       value: >-
-        This issue is public. Replace account ids, host names and people's names, and paste no secret.
+        This issue is public. In what you write, replace account ids, host names and people's names, and paste no secret.
         For a vulnerability, follow SECURITY.md instead.
   - type: input
     id: version
@@ -29,18 +29,15 @@ body:
     validations:
       required: true
   - type: textarea
-    id: report
+    id: debug
     attributes:
-      label: The output of `npx --no-install muster report --json`
-      description: Its durations correct the simulator's.
-      render: json
+      label: The file muster-debug.json
+      description: >-
+        Run `npx --no-install muster debug` before you remove Muster. It also works after a failed deployment.
+        The file should contain no name, account or address. Read it, and then drag it here, which uploads it at once.
   - type: textarea
-    id: doctor
+    id: deployment
     attributes:
-      label: The output of `npx --no-install muster doctor`
+      label: If the deployment failed, CloudFormation's first error
+      description: The earliest failed event of the stack, with its resource type. Replace the account id and your names.
       render: text
-  - type: textarea
-    id: application
-    attributes:
-      label: The application's part of muster.yaml
-      render: yaml

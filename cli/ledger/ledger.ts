@@ -1,13 +1,13 @@
 import { parseArgs } from 'node:util';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { formatCount } from '../../core/base/units.ts';
-import { parseToUtcIso } from '../../core/features/report/export.ts';
 import { formatAccessProblem } from '../access/problems.ts';
 import { toCredentialsError } from '../access/sign-in-errors.ts';
 import { describeAwsError } from '../aws-account.ts';
 import { readStandbyRegion } from '../config-file.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
 import { runWithUsageErrors, UsageError } from '../usage.ts';
+import { requireDate } from './date.ts';
 import { exportEventsSince } from './export.ts';
 import { createProgressPrinter } from './progress.ts';
 import { createLedgerReader } from './read.ts';
@@ -51,7 +51,7 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
     });
     if (command === 'export') {
       if (operationId !== undefined) throw new UsageError(`it exports all operations, and not '${operationId}' alone`);
-      return exportAndReport(parseSince(values.since), readLocation);
+      return exportAndReport(values.since === undefined ? EPOCH : requireDate(values.since), readLocation);
     }
     if (command !== 'verify')
       throw new UsageError(command === undefined ? 'say what to do' : `there is no '${command}'`);
@@ -65,12 +65,6 @@ type LedgerLocation = Pick<DeploymentTarget, 'prefix' | 'region'>;
 
 /** The default of `--since`: a time before any event. */
 const EPOCH = new Date(0).toISOString();
-
-function parseSince(input: string | undefined): string {
-  const at = input === undefined ? EPOCH : parseToUtcIso(input);
-  if (at === undefined) throw new UsageError(`'${input}' is no date: write it like 2026-12-01 or 2026-12-01T08:00Z`);
-  return at;
-}
 
 const formatReadFailure = (error: unknown, { region }: LedgerLocation): string =>
   `The table could not be read: ${formatAccessProblem(toCredentialsError(error, region) ?? error) ?? describeAwsError(error).text}.`;

@@ -12,6 +12,8 @@ export interface LedgerReader {
   listStreams(onPage: (itemCount: number) => void): Promise<readonly string[]>;
   /** Yields all items of a stream in order, a page at a time, with consistent reads. */
   readItems(stream: string): AsyncIterable<readonly LedgerItem[]>;
+  /** Yields a stream's items from the newest back. DynamoDB reads only the pages that the caller takes. */
+  readNewestFirst(stream: string, pageSize: number): AsyncIterable<readonly LedgerItem[]>;
   /** Yields the items since `sinceTime` (UTC, ISO 8601) in batches. Each stream's items are consecutive and in order. */
   readItemsSince(sinceTime: string): AsyncIterable<readonly LedgerItem[]>;
   /** Verifies a record's MAC with KMS. Throws if the KMS call fails. */
@@ -27,6 +29,14 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   const kms = new KMSClient(createCliClientConfig(region));
   const commonInput = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
+  const queryStream = (stream: string, order: { ScanIndexForward?: boolean; Limit?: number } = {}) => {
+    const query = {
+      KeyConditionExpression: '#stream = :stream',
+      ExpressionAttributeValues: { ':stream': { S: stream } },
+    };
+    return readPages((cursor) => dynamodb.send(new QueryCommand({ ...commonInput, ...query, ...order, ...cursor })));
+  };
+
   return {
     listStreams: async (onPage) => {
       const names = new Set<string>();
@@ -37,10 +47,8 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
       }
       return [...names].toSorted();
     },
-    readItems: (stream) => {
-      const query = { KeyConditionExpression: '#stream = :s', ExpressionAttributeValues: { ':s': { S: stream } } };
-      return readPages((cursor) => dynamodb.send(new QueryCommand({ ...commonInput, ...query, ...cursor })));
-    },
+    readItems: (stream) => queryStream(stream),
+    readNewestFirst: (stream, pageSize) => queryStream(stream, { ScanIndexForward: false, Limit: pageSize }),
     readItemsSince: (sinceTime) => {
       const sinceFilter = {
         FilterExpression: '#at >= :at',
