@@ -47,6 +47,7 @@ import { MISSING_PARTS } from './missing-parts.ts';
 import { DEAF_TOPICS, SOUND_TOPICS, seedTopic } from './paging.ts';
 import { PROTECTED_RECORDS, SOUND_PROTECTIONS } from './protections.ts';
 import { UNSERVED_REQUESTS } from './requests.ts';
+import { SOUND_TWINS, UNLIKE_TWINS } from './twins.ts';
 
 /** The ways in which a standby can be broken without anyone noticing. */
 const BREAKS = [
@@ -64,6 +65,7 @@ const BREAKS = [
   ...CLOSED_BALANCERS,
   ...LEFT_BEHIND,
   ...UNSERVED_REQUESTS,
+  ...UNLIKE_TWINS,
 ];
 
 const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
@@ -146,6 +148,7 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
   ...SOUND_PROTECTIONS,
   ...SOUND_SETUPS,
   ...SOUND_AGED_PARTS,
+  ...SOUND_TWINS,
   [
     'execution-roles',
     'a right that depends on the standby’s VPC',

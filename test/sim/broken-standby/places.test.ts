@@ -8,8 +8,9 @@ import { CHANGED_PARTS } from './changed-parts.ts';
 import { DIFFERENCES } from './differences.ts';
 import { LEFT_BEHIND } from './left-behind.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
+import { UNLIKE_TWINS } from './twins.ts';
 
-const BREAKS = [...MISSING_PARTS, ...CHANGED_PARTS, ...DIFFERENCES];
+const BREAKS = [...MISSING_PARTS, ...CHANGED_PARTS, ...DIFFERENCES, ...UNLIKE_TWINS];
 /** With a second service and store, the audit cannot take the only part of a kind. */
 const OTHER_PARTS = [buildPart('service', 'shop'), buildPart('store', 'shop')];
 
@@ -24,6 +25,7 @@ test.each<[ReadinessCheckId, string]>([
   ['images', 'service web'],
   ['secrets', 'service web'],
   ['roles', 'service web'],
+  ['service-settings', 'service web'],
   ['zones', 'service web'],
   ['tables', 'store carts'],
   ['kms-keys', 'database'],

@@ -17,7 +17,14 @@ export interface Launches {
 }
 
 /** Every region has these types, and no others. */
-const VCPUS: Readonly<Record<string, number>> = { 't3.medium': 2, 'm5.xlarge': 4, 'm5.2xlarge': 8, 'g5.xlarge': 4 };
+const INSTANCE_TYPES = [
+  { InstanceType: 't3.small', VCpuInfo: { DefaultVCpus: 2 }, MemoryInfo: { SizeInMiB: 2_048 } },
+  { InstanceType: 't3.medium', VCpuInfo: { DefaultVCpus: 2 }, MemoryInfo: { SizeInMiB: 4_096 } },
+  { InstanceType: 'm6i.large', VCpuInfo: { DefaultVCpus: 2 }, MemoryInfo: { SizeInMiB: 8_192 } },
+  { InstanceType: 'm5.xlarge', VCpuInfo: { DefaultVCpus: 4 }, MemoryInfo: { SizeInMiB: 16_384 } },
+  { InstanceType: 'm5.2xlarge', VCpuInfo: { DefaultVCpus: 8 }, MemoryInfo: { SizeInMiB: 32_768 } },
+  { InstanceType: 'g5.xlarge', VCpuInfo: { DefaultVCpus: 4 }, MemoryInfo: { SizeInMiB: 16_384 } },
+] as const;
 
 export function createLaunches(): Launches & Pick<Service, 'operations'> {
   const templates = new Map<string, ResponseLaunchTemplateData | undefined>();
@@ -55,12 +62,9 @@ export function createLaunches(): Launches & Pick<Service, 'operations'> {
         refuseUnsimulated(input, ['Filters', 'NextToken'], 'DescribeInstanceTypes');
         const isWanted = (type: string): boolean =>
           (input.Filters ?? []).every(({ Name, Values }) => Name === 'instance-type' && Values?.includes(type));
-        const types = Object.entries(VCPUS).filter(([type]) => isWanted(type));
+        const types = INSTANCE_TYPES.filter(({ InstanceType }) => isWanted(InstanceType));
         const { items, next } = pageFiltered(types, input.NextToken, 100, 'InvalidParameterValue');
-        return {
-          NextToken: next,
-          InstanceTypes: items.map(([InstanceType, DefaultVCpus]) => ({ InstanceType, VCpuInfo: { DefaultVCpus } })),
-        };
+        return { NextToken: next, InstanceTypes: items };
       },
     },
   };

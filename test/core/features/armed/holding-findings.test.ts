@@ -58,6 +58,7 @@ test.each([
   'address-ranges',
   'caches',
   'capacity-providers',
+  'service-settings',
   'isolation',
 ] as const)('a failed read of %s turns the automatic failover off only if a binding check needs it too', (check) => {
   const unread = [toOutcome('unknown', `silent ec2@${STANDBY}`)];

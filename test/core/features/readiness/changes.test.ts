@@ -14,7 +14,7 @@ const PASS: CheckOutcome = { verdict: 'pass' };
 function play(
   judged: readonly CheckOutcome[],
   posted: (hour: number) => boolean = () => true,
-  check: 'kms-keys' | 'deployments' | 'images' = 'kms-keys',
+  check: 'kms-keys' | 'deployments' | 'images' | 'service-settings' = 'kms-keys',
 ) {
   const written: ReadinessSnapshot[] = [];
   let state: Readiness = EMPTY_READINESS;
@@ -70,7 +70,7 @@ describe('readiness notifications', () => {
   });
 });
 
-describe.each(['deployments', 'images'] as const)('a release, as `%s` sees it', (check) => {
+describe.each(['deployments', 'images', 'service-settings'] as const)('a release, as `%s` sees it', (check) => {
   const listPosts = (...outcomes: CheckOutcome[]) => play(outcomes, undefined, check).told;
   const busyDay = [PASS, warning, PASS, warning, PASS, warning, PASS];
 

@@ -70,6 +70,7 @@ test.each<[ReadinessCheckId, RegExp, object, object]>([
   ['home-references', /^fail: .* the image of migrate is in us-east-1/, withEnv(), withImage(HOME)],
   ['home-references', /^warn: .* the variable A of web names us-east-1$/, withEnv(), withValue(`pg://a:b@${DATABASE}`)],
   ['images', /^warn: migrate .* another image/, withImage(HOME), withImage(STANDBY)],
+  ['service-settings', /^warn: web .* lacks variables that home has: A$/, withValue('1'), withEnv()],
   ['queues', /^fail: there is no queue orders/, withValue(QUEUE), withEnv()],
   ['user-pools', /^fail: .* has no replica/, withValue(`${HOME}_abcdefghi`), withEnv()],
   ['caches', /^warn: the cache shop/, withValue('master.shop.abc123.use1.cache.amazonaws.com'), withEnv()],
@@ -85,6 +86,8 @@ test.each<[ReadinessCheckId, RegExp, object, object]>([
 test('a variable from a Kubernetes Secret is reported as unchecked, not as missing', async () => {
   expect(await listFindings('queues', withValue(QUEUE), FROM_SECRET)).toEqual([]);
   expect(await listFindings('database-proxies', withValue(PROXY), FROM_SECRET)).toEqual([]);
+  expect(await listFindings('service-settings', withValue('1'), FROM_SECRET)).toEqual([]);
+  expect(hasPassed(await check('service-settings', FROM_SECRET, withEnv()))).toBe(false);
   expect(listNotChecked(await check('home-references', withEnv(), FROM_SECRET))).toContain(
     'the variables of web that have no plain value',
   );
@@ -112,6 +115,12 @@ test('an existing container finding is kept while the driver returns errors', as
   expect(hasPassed(outcomes)).toBe(false);
   expect(applyCheckResults(before, new Map([[id, outcomes]]), NOW, NOW).findings).toMatchObject([
     { id: `image migrate web@${STANDBY}` },
+  ]);
+});
+
+test('a driver that fails at home leaves its service not compared', async () => {
+  expect(await check('service-settings', { error: { kind: 'refused' } }, withEnv())).toEqual([
+    { verdict: 'pass', skippedIdPrefix: 'unlike-home web ', notChecked: 'whether web is set up as at home' },
   ]);
 });
 
