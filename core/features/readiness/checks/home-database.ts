@@ -7,6 +7,7 @@ import {
   ignoreAbsent,
   PASS,
   type ReadinessCheck,
+  skip,
 } from '../../../checks/check.ts';
 import { formatFindingId } from '../../../checks/finding-ids.ts';
 import { readServiceContainers } from '../../../compute/read-containers.ts';
@@ -45,13 +46,17 @@ async function listNamedDatabases(context: CheckContext, side: Side): Promise<re
 }
 
 async function compareDatabases(context: CheckContext): Promise<readonly CheckOutcome[]> {
-  const moved = (await listNamedDatabases(context, 'standby'))?.filter(({ isMoved }) => isMoved);
-  if (moved === undefined) return [UNREAD];
-  if (moved.length === 0) return [];
+  const inStandby = await listNamedDatabases(context, 'standby');
+  if (inStandby === undefined) return [UNREAD];
+  if (inStandby.length === 0) return [];
 
   const atHome = await listNamedDatabases(context, 'home');
   if (atHome === undefined) return [UNREAD];
   if (atHome.some(({ isMoved }) => isMoved)) return [PASS];
+
+  const moved = inStandby.filter(({ isMoved }) => isMoved);
+  // During the repair, the standby's services may name the new copy before muster.yaml does. A finding stays.
+  if (moved.length === 0) return atHome.map(({ id }) => skip(formatFindingId({ kind: 'home-database', subject: id })));
 
   const other = atHome.find(({ variable }) => moved.some((one) => one.variable === variable));
   return other === undefined ? [] : [describeUncopiedDatabase(context, other)];

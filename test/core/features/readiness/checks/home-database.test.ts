@@ -15,12 +15,12 @@ const UNREADABLE = {};
 const STANDBY = { DB: 'till-b.cluster-', SECOND: 'till-b.cluster-' };
 
 /** Returns readiness after a run. Each of home's variables is the start of an RDS host. A proxy has its target's name. */
-async function check(home: Readonly<Record<string, string>>, previous = EMPTY_READINESS) {
+async function check(home: Readonly<Record<string, string>>, previous = EMPTY_READINESS, standby = STANDBY) {
   const read = answering({
     'ecs:DescribeServices': HEALTHY['ecs:DescribeServices'] ?? {},
     'ecs:DescribeTaskDefinition': ({ region }) => {
       if (region === app.home && home === UNREADABLE) throw new ReadError('denied', 'ecs', 'denied', 'allow it');
-      const environment = Object.entries(region === app.home ? home : STANDBY).map(([name, start]) => ({
+      const environment = Object.entries(region === app.home ? home : standby).map(([name, start]) => ({
         name,
         value: `${start}c0example.${region}.rds.amazonaws.com`,
       }));
@@ -60,6 +60,16 @@ test.each([
   ['a variable that the standby lacks', { THIRD: 'clone.cluster-' }],
 ])('a home with %s has no finding, and an earlier one ends', async (_, home) => {
   expect((await check(home, await check({ DB: 'new.' }))).findings).toEqual([]);
+});
+
+test('a finding lasts while both regions name the new database, and muster.yaml the old one', async () => {
+  const [home, standby] = [{ DB: 'new.' }, { DB: 'new-copy.', SECOND: 'new-copy.' }];
+  expect((await check(home, await check(home), standby)).findings).toMatchObject([{ id: 'home-database new' }]);
+});
+
+test('a second database in both regions beside a secret address makes no finding', async () => {
+  const standby = { DB: 'clone-b.cluster-', SECOND: 'clone-b.cluster-' };
+  expect((await check({ SECOND: 'clone-a.cluster-' }, EMPTY_READINESS, standby)).findings).toEqual([]);
 });
 
 test.each([UNREADABLE, { DB: 'silent.' }, { DB: 'denied.' }, { DB: 'nonsense.' }])(
