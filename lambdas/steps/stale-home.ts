@@ -3,7 +3,7 @@ import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { known, unknown } from '../../core/base/observed.ts';
 import { getRebuild, isStandbyRebuild } from '../../core/data/rebuild.ts';
-import type { DatabaseShape } from '../../core/data/shape.ts';
+import { type DatabaseShape, withDeletedPartsRestored } from '../../core/data/shape.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/runner/step-data.ts';
 import { getLatestVerifiedSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
@@ -106,12 +106,14 @@ export async function readRecordedShape({ ledger, operation }: StepContext): Pro
   return newestRecord?.event.type === 'database-shaped' ? newestRecord.event.data.shape : undefined;
 }
 
-/** Returns how to create home's database. People may have deleted the old cluster's instances before its snapshot. */
+/** Returns how to create home's database. People may have begun to delete the old cluster before its snapshot. */
 export async function readShapeToCreate(context: StepContext): Promise<DatabaseShape | undefined> {
   const shape = getStepData(context.operation, snapshotStale)?.shape;
   // Never use the recorded settings for the standby, because they name home's subnets and keys.
   if (isStandbyRebuild(context.operation.plan)) return shape ?? undefined;
   if (shape != null && shape.instances.length > 0) return shape;
   const recordedShape = await readRecordedShape(context);
-  return shape == null ? recordedShape : { ...shape, instances: recordedShape?.instances ?? [] };
+  return shape != null && recordedShape !== undefined
+    ? withDeletedPartsRestored(shape, recordedShape)
+    : (shape ?? recordedShape);
 }

@@ -173,11 +173,19 @@ test.each([
   });
 });
 
-const HOURLY = { cluster: { Engine: 'older' }, instances: [{ DBInstanceIdentifier: 'recorded' }], left: [] };
+const HOURLY = {
+  cluster: { Engine: 'older', DeletionProtection: true },
+  instances: [{ DBInstanceIdentifier: 'recorded' }],
+  left: [],
+};
 
 test.each([
   ['as it was at its snapshot', WITH_INSTANCE, WITH_INSTANCE],
-  ['with the recorded instances if it had none left', SHAPE, { ...SHAPE, instances: HOURLY.instances }],
+  [
+    'with the recorded instances and protection if it had no instance left',
+    SHAPE,
+    { ...HOURLY, cluster: { ...SHAPE.cluster, DeletionProtection: true } },
+  ],
   ['as recorded if it was gone', null, HOURLY],
 ])('the cluster is created again %s', async (_, shape, expected) => {
   const context = createFailbackContext('recreate-home', [ended('snapshot-stale', 700, 'done', { ...KEPT, shape })]);
