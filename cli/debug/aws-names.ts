@@ -80,9 +80,13 @@ export const findActions = (text: string): readonly string[] =>
     KNOWN_PREFIXES.has(prefix) ? action : [],
   );
 
+/** A driver's message may also begin with a name and a colon, so a code must have one of these words. */
+const ERROR_WORD_PATTERN =
+  /Exception|Fault|Error|Fail|Denied|Forbidden|Unauthorized|Invalid|Not[A-Z]|NoSuch|Throttl|Exceeded|Unavailable|Exists|InUse/;
+
 /** Returns the error code and the denial in a text that quotes AWS as `toCallFailure` does: `Code: message`. */
 export function findAwsError(text: string) {
   const { action, policy } = parseDenial(text);
-  const [, code] = /(?:^|[:(] ?)((?:[A-Z]+[a-z0-9]+\.?){2,}|Throttling|Forbidden): /.exec(text) ?? [];
+  const code = text.match(/(?<=^|[ (])[A-Z][\w.]+(?=: )/g)?.find((word) => ERROR_WORD_PATTERN.test(word));
   return { code, deniedAction: action, deniedBy: policy };
 }

@@ -43,25 +43,25 @@ export function readConfigFile(file: string): ConfigFile {
 /** A mistake elsewhere in the file should not hide the ledger and the logs. */
 function findStandbyInText(file: string): string | undefined {
   const text = new TextDecoder().decode(readFileWithinLimit(file, FILE_LIMITS.config_bytes));
-  const values = [...text.matchAll(/^[^#\n]*?\bstandby["']?: *["']?([a-z0-9-]+)/gm)].map(([, value]) => value);
+  const values = text.replace(/#.*/g, '').match(/(?<=\bstandby["']?: *["']?)[a-z0-9-]+/g) ?? [];
   return values.find((value) => isRegion(value, []));
 }
 
 /** The team chooses the names under these keys. Such a name stays out even if it is also one of Muster's words. */
-const NAMED_SECTION_PATTERN = /^(applications|people|groups)\.[^.[]+/;
+const NAMED_SECTIONS = ['applications', 'people', 'groups', 'tags', 'variables'];
 
-const summarizeProblem = ({ key, line }: ConfigProblem) => ({
-  line,
-  key: key
-    .replace(NAMED_SECTION_PATTERN, '$1.*')
-    .split(/[.[\]]+/)
-    .filter(Boolean),
-});
+/** Muster's keys begin in lower case. Any other key could pass for one of AWS's names. */
+function summarizeProblem({ key, line }: ConfigProblem) {
+  const path = key.split(/[.[\]]+/).filter(Boolean);
+  const isOwnKey = (name: string, index: number): boolean =>
+    /^[a-z]\w*$/.test(name) && !NAMED_SECTIONS.includes(path[index - 1] ?? '');
+  return { line, key: path.map((name, index) => (isOwnKey(name, index) ? name : '*')) };
+}
 
 function summarizeConfig({ applications, deployment, people, groups = {}, approvals, paging }: Config) {
   return {
     deploymentSwitchedOn: Object.entries(deployment).flatMap(([key, value]) => (value === true ? key : [])),
-    deploymentKeys: Object.entries(deployment).flatMap(([key, value]) => (typeof value === 'boolean' ? [] : key)),
+    deploymentKeys: Object.entries(deployment).flatMap(([key, value]) => (typeof value === 'string' ? key : [])),
     entrance: deployment.entrance,
     maxMemory_mb: deployment.maxMemory_mb,
     people: Object.keys(people).length,
