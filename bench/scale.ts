@@ -5,6 +5,7 @@ import { loadArtifacts } from '../cli/artifacts.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { requireWithinTemplateLimits } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
+import { formatDebugRuns, measureDebug } from './aged/debug.ts';
 import { formatAged, measureAged } from './aged/measure.ts';
 import { type AuditLoad, measureAudit, UNRELATED_RECORDS } from './audit.ts';
 import { buildFleet } from './fleet.ts';
@@ -24,6 +25,7 @@ const PARTS: Readonly<Record<string, () => Promise<readonly [figures: unknown, t
   audit: () => measureEach(measureAudit).then((rows) => [rows, formatAudits(rows)]),
   list: () => measureEach(measureList).then((rows) => [rows, formatLists(rows)]),
   aged: () => measureAged(20, 3 * 365).then((row) => [row, formatAged(row)]),
+  debug: () => measureDebug(20, 3 * 365).then((runs) => [runs, formatDebugRuns(runs)]),
 };
 
 /** Runs the named parts, or else all. Returns undefined if a name is unknown. */
