@@ -3,6 +3,7 @@ import { type FunctionConfiguration, LambdaClient, paginateListFunctions } from 
 import type { OperationKind } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
+import { listStackFunctions } from '../../core/operations/deployed.ts';
 import {
   ALL_FUNCTIONS,
   EKS_DRIVER_FUNCTION,
@@ -60,6 +61,15 @@ export const hasMainFunction = (functions: readonly FunctionConfiguration[], pre
   functions.some(({ FunctionName }) =>
     MAIN_FUNCTIONS.some(({ name }) => FunctionName === names.getDeployedFunctionName(prefix, name)),
   );
+
+/** Returns whether the main stack has exactly the functions of `deployment.observeOnly`. */
+export function isObserveOnlyStack(functions: readonly FunctionConfiguration[], prefix: string): boolean {
+  const deployedNames = new Set(functions.map(({ FunctionName }) => FunctionName));
+  const small = listStackFunctions({ observeOnly: true });
+  return MAIN_FUNCTIONS.every(
+    (spec) => deployedNames.has(names.getDeployedFunctionName(prefix, spec.name)) === small.includes(spec),
+  );
+}
 
 /** Returns false only if AWS confirms that the region has neither a function of the main stack nor its ledger table. */
 export async function isPossiblyDeployed({ prefix, region }: DeploymentTarget): Promise<boolean> {

@@ -4,10 +4,12 @@ import { filterConfigByAccount } from '../../core/base/access.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { GATEWAY_URL_VARIABLE } from '../../core/base/endpoint-gateway.ts';
 import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
+import { listStackFunctions } from '../../core/operations/deployed.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { listFlagBuckets } from '../../core/traffic/stop/rules.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { isMusterAccount } from './applications.ts';
-import { type DeploymentTarget, findReceiver, listDeployedFunctions } from './deployment-target.ts';
+import { type DeploymentTarget, findReceiver, getDeployedNames, listDeployedFunctions } from './deployment-target.ts';
 import { bad, collectFindings, type DoctorFinding, skipped, warn } from './finding.ts';
 
 const AREA = 'deployment';
@@ -56,7 +58,7 @@ async function checkReceiver(config: Config, { prefix, region }: DeploymentTarge
       means: 'the deployment would be refused: Slack and the health checks would lose the addresses that they call',
     },
   ];
-  return settings
+  const changes = settings
     .filter(({ wanted, deployed }) => deployed !== undefined && deployed !== wanted)
     .map(({ key, wanted, deployed, means }) =>
       bad(AREA, {
@@ -65,6 +67,28 @@ async function checkReceiver(config: Config, { prefix, region }: DeploymentTarge
         todo: `set ${key}: ${deployed} in muster.yaml, or remove Muster first (${GUIDE})`,
       }),
     );
+  return [...changes, ...checkDeletedSteps(config, functions, prefix)];
+}
+
+/** Warns if `deployment.observeOnly` would shrink a full deployment. */
+function checkDeletedSteps(
+  { deployment }: Config,
+  functions: readonly FunctionConfiguration[],
+  prefix: string,
+): readonly DoctorFinding[] {
+  const kept = listStackFunctions(deployment);
+  const deletedNames = MAIN_FUNCTIONS.filter((spec) => !kept.includes(spec)).map(({ name }) =>
+    getDeployedNames(prefix).getFunctionName(name),
+  );
+  const deleted = functions.filter(({ FunctionName = '' }) => deletedNames.includes(FunctionName));
+  if (deleted.length === 0) return [];
+  return [
+    warn(AREA, {
+      what: 'deployment.observeOnly would delete the deployed steps of drills and moves, with their logs',
+      means: 'the deployment would be refused if an operation has run in the last 90 days',
+      todo: 'remove the key unless you want the smaller deployment: mode: observe alone takes away Muster’s permissions',
+    }),
+  ];
 }
 
 /** Warns if a flag bucket's logical id would change. Reads it from CloudFormation's tags (user guide, "Resource tag"). */

@@ -8,7 +8,7 @@ export function requireMode(text: string): Mode {
 }
 
 const QUESTION = `What may Muster do? A higher mode needs a deployment, which may fail during an outage.
-  observe  watch, alert and plan
+  observe  watch, alert and plan; the smallest deployment
   drill    also test the standby
   move     also promote and fail back
 Mode (empty: observe)`;

@@ -31,6 +31,7 @@ import { requireKnownRegion, runWithUsageErrors, UsageError } from '../usage.ts'
 import { createValidator, promptForAnswers } from './init-answers.ts';
 import { promptForMode, requireMode } from './init-mode.ts';
 import { InitQuestions } from './init-questions.ts';
+import { mayWriteObserveOnly } from './observe-only.ts';
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
@@ -42,7 +43,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
   --approver  a person who may approve: the name in Slack. You may add ':' and that person's user ids, separated by ','
   --me        the approver who is signed in to AWS here, and may then approve while Slack is down
   --mode      what Muster may do to all applications: observe, drill or move. The question proposes observe.
-              Without a terminal or this flag, the mode is move
+              Without a terminal or this flag, the mode is move. With observe, a new file gets deployment.observeOnly
   --email     the address that gets pages and alarms
   --runbook-url  where your people can read Muster's operate.md. Alarms and messages link to its sections
   --writes-through  the endpoint of Aurora that all applications write to: their own region's cluster, or the global one
@@ -127,7 +128,7 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
   await requireWritableOutput('--out', outFile, canOverwrite);
 
   const questions = new InitQuestions(terminal, args);
-  const written = await draftAndWrite(values, questions, (text) =>
+  const written = await draftAndWrite(values, outFile, questions, (text) =>
     writeDraftConfigFile(outFile, text, canOverwrite),
   ).catch((error: unknown) => {
     questions.printResumeCommand();
@@ -157,6 +158,7 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
 /** Asks the questions, runs discovery and writes the file. Returns an exit status if the account cannot be read. */
 async function draftAndWrite(
   values: InitOptions,
+  outFile: string,
   questions: InitQuestions,
   write: (text: string) => Promise<void>,
 ): Promise<{ answers: InitAnswers; result: DiscoveryResult } | number> {
@@ -177,8 +179,9 @@ async function draftAndWrite(
     questions.terminal,
   );
   const mode = await promptForMode(values.mode, questions);
+  const isObserveOnly = mode === 'observe' && (await mayWriteObserveOnly(outFile));
 
-  const result = renderDiscovery(discovery, { ...answers, writesThrough, replacedStandbys, mode });
+  const result = renderDiscovery(discovery, { ...answers, writesThrough, replacedStandbys, mode, isObserveOnly });
   await write(result.text);
   return { answers, result };
 }

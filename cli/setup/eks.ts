@@ -1,7 +1,7 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { type EksCluster, getEksVariables, listEksClusters } from '../../core/compute/eks/clusters.ts';
-import { DRIVER_VERBS, getEksFunctions, getEksStackId } from '../../core/compute/eks/names.ts';
+import { getEksFunctions, getEksStackId, listDriverVerbs } from '../../core/compute/eks/names.ts';
 import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import type { SetupContext } from './context.ts';
 import { confirmAndDeploy, formatFolder, resolveCdkApp } from './deploy.ts';
@@ -27,7 +27,7 @@ export async function ensureEksStacks(context: SetupContext): Promise<void> {
     const findVariables = (name: string) =>
       functions.find(({ FunctionName }) => FunctionName === name)?.Environment?.Variables;
     const isUpToDate = clusters.every((cluster) =>
-      DRIVER_VERBS.every((verb) => {
+      listDriverVerbs(config.deployment).every((verb) => {
         const variables = findVariables(getEksFunctions(cluster.cluster)[verb]);
         return Object.entries(getEksVariables(cluster, verb)).every(([key, value]) => variables?.[key] === value);
       }),

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { Annotations, CfnResource, Lazy, type Stack } from 'aws-cdk-lib';
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { IConstruct } from 'constructs';
+import { FORGET_LOGS } from '../../core/features/deploy-check/deleted-logs.ts';
 import { FORGET_PREFIX, SKIP_DEPLOY_CHECK } from '../../core/features/deploy-check/deploys.ts';
 
 /** The custom resource's timeout. A working check function responds within seconds. */
@@ -64,6 +65,8 @@ function createLogicalIdProducer(stack: Stack, check: CfnResource): () => string
 function formatOverrideWarning(override: string): string {
   if (override === SKIP_DEPLOY_CHECK)
     return 'THIS DEPLOYMENT IS NOT CHECKED: it changes functions and rights even under an operation that is running.';
+  if (override === FORGET_LOGS)
+    return 'THIS DEPLOYMENT MAY DELETE LOGS: deployment.observeOnly removes the steps and state machines of past operations.';
   return override.includes(FORGET_PREFIX)
     ? `THIS DEPLOYMENT MAY END A FENCE (${override}): Muster no longer stops the services that muster.yaml has dropped, or whose mode it lowers.`
     : `THIS DEPLOYMENT GOES ON WHILE ${override} IS RUNNING: its functions and rights change in the middle. If it has ended, a lower mode ends its fence. Its thread says so.`;

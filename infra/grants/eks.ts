@@ -1,6 +1,6 @@
 import { mayMove } from '../../core/base/mode.ts';
 import { type EksCluster, listEksClusters } from '../../core/compute/eks/clusters.ts';
-import { DRIVER_VERBS, getEksFunctionSuffix, getEksFunctions } from '../../core/compute/eks/names.ts';
+import { getEksFunctionSuffix, getEksFunctions, listDriverVerbs } from '../../core/compute/eks/names.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { buildArn, type DeploymentTarget, getLogGroupName } from '../deployment-target.ts';
 import { createCountDriverGrants } from './count-drivers.ts';
@@ -28,7 +28,7 @@ export const getEksDriverGrants = (deployment: DeploymentTarget, clusters: reado
     sid: 'Logs',
     actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],
     resources: clusters.flatMap(({ region, cluster }) =>
-      DRIVER_VERBS.map((verb) =>
+      listDriverVerbs(deployment.scopedConfig.deployment).map((verb) =>
         buildArn('logs', region, `log-group:${getLogGroupName(deployment, getEksFunctionSuffix(verb, cluster))}:*`),
       ),
     ),

@@ -1,4 +1,4 @@
-import { OPERATION_KINDS } from '../../core/base/kinds.ts';
+import { listStackKinds } from '../../core/operations/deployed.ts';
 import { buildArn, type DeploymentTarget, getFunctionArn, getMachineArn } from '../deployment-target.ts';
 import { type Grant, listApplications, scopeToModes } from './grant.ts';
 import { allowInvoke } from './muster-resources.ts';
@@ -30,7 +30,7 @@ export const allowCheckRightsInOtherAccount = (deployment: DeploymentTarget): re
   listApplications(deployment).some(({ account }) => account !== undefined) ? [SIMULATE_GRANT] : [];
 
 export const allowCheckRightsAndParts = (deployment: DeploymentTarget): readonly Grant[] => [
-  ...allowCheckRights(deployment, OPERATION_KINDS),
+  ...allowCheckRights(deployment, listStackKinds(deployment.scopedConfig.deployment)),
   {
     sid: 'SeeOwnParts',
     actions: ['lambda:GetFunctionConcurrency'],

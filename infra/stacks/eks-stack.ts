@@ -12,7 +12,12 @@ import {
 import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { type EksCluster, getEksVariables, pickClusterConfig } from '../../core/compute/eks/clusters.ts';
-import { DRIVER_VERBS, type DriverVerb, getEksFunctionSuffix, getEksRoleName } from '../../core/compute/eks/names.ts';
+import {
+  type DriverVerb,
+  getEksFunctionSuffix,
+  getEksRoleName,
+  listDriverVerbs,
+} from '../../core/compute/eks/names.ts';
 import type { CountObserveEvent } from '../../core/drivers/protocol.ts';
 import { EKS_DRIVER_FUNCTION, NODE_VARIABLES } from '../../core/operations/functions.ts';
 import { writeFunctionAsset } from '../constructs/function-asset.ts';
@@ -27,7 +32,7 @@ interface EksStackProps extends StackProps {
   readonly clusters: readonly EksCluster[];
 }
 
-/** The driver of `kind: eks`: two functions for each cluster, and the one role that the clusters' access entries name. */
+/** The driver of `kind: eks`: up to two functions for each cluster, and the one role that the clusters' access entries name. */
 export class EksStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: EksStackProps) {
     super(scope, id, props);
@@ -42,7 +47,8 @@ export class EksStack extends MusterBaseStack {
       getEksRoleName(this.region),
     );
     for (const cluster of clusters)
-      for (const verb of DRIVER_VERBS) addDriverFunction(this, { deployment, cluster, verb, role });
+      for (const verb of listDriverVerbs(deployment.scopedConfig.deployment))
+        addDriverFunction(this, { deployment, cluster, verb, role });
     new CfnOutput(this, 'RoleArn', {
       value: role.roleArn,
       description: "The principal of each cluster's access entry",

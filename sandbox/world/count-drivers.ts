@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { getEksVariables, listEksClusters, pickClusterConfig } from '../../core/compute/eks/clusters.ts';
-import { DRIVER_VERBS, getEksFunctions, getEksRoleName } from '../../core/compute/eks/names.ts';
+import { getEksFunctions, getEksRoleName, listDriverVerbs } from '../../core/compute/eks/names.ts';
 import type { CountAnswer, CountEvent } from '../../core/drivers/protocol.ts';
 import { EKS_DRIVER_FUNCTION } from '../../core/operations/functions.ts';
 import { toJsonResponse } from '../../simulator/aws/services/eks/api-server.ts';
@@ -22,7 +22,7 @@ export function deployCountDrivers(config: Config, artifacts: Artifacts, account
     // Without constants, a bundle has its configuration in its text.
     const constants =
       artifacts.constants === undefined ? {} : { MUSTER_CONFIG: JSON.stringify(pickClusterConfig(config, cluster)) };
-    for (const verb of DRIVER_VERBS) {
+    for (const verb of listDriverVerbs(config.deployment)) {
       const name = getEksFunctions(cluster.cluster)[verb];
       const code = { source: artifacts.bundles[bundle] ?? '', constants, environment: getEksVariables(cluster, verb) };
       lambda.define(cluster.region, { ...FUNCTION_DEFAULTS, ...code, name, timeout_s, memory_mb });

@@ -16,6 +16,8 @@ export interface StackUpdates extends Host {
   readonly deployed: readonly Deployed[];
   /** When each deployment that passed its check replaced the functions. */
   readonly replacedAt_ms: readonly number[];
+  /** Returns the configuration that the functions run with now. */
+  getDeployedConfig(): Config;
 }
 
 interface StackUpdateLinks {
@@ -36,7 +38,7 @@ const PATIENCE_MS = 120_000;
 /**
  * Simulates stack updates in CloudFormation's order: update the deploy guard's function, create the new check that
  * calls it, update everything else, and delete the old check. If the guard refuses, its function is rolled back and
- * nothing else changes.
+ * nothing else changes. An update deletes no function and no state machine.
  */
 export function createStackUpdates(links: () => StackUpdateLinks, region: string): StackUpdates {
   const host = `cloudformation-custom-resource-response-${region.replaceAll('-', '')}.s3.${region}.amazonaws.com`;
@@ -59,6 +61,7 @@ export function createStackUpdates(links: () => StackUpdateLinks, region: string
     }
     await clock.sleep(UPDATE_MS);
     deployment.define(next.config, next.artifacts, (name) => name !== GUARD);
+    deployment.defineMachines(next.config, next.artifacts);
     replacedAt_ms.push(clock.now_ms());
     await asks('Delete', 'DeployCheck0');
     return { ok: true };
@@ -68,6 +71,10 @@ export function createStackUpdates(links: () => StackUpdateLinks, region: string
     region,
     deployed,
     replacedAt_ms,
+    getDeployedConfig: () => {
+      const { artifacts, config } = links();
+      return replacedAt_ms.length === 0 ? config : (artifacts.next?.config ?? config);
+    },
     deploy: async (override) => {
       const outcome = await update(override);
       deployed.push(outcome);

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
 import type { Config } from '../../core/base/config/schema.ts';
-import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import { parseConfig } from '../../core/config/parse.ts';
+import { DEFINITION_NAMES } from '../../core/operations/deployed.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { openPorts } from '../../sandbox/ports/ports.ts';
 import { createWorld, type World } from '../../sandbox/world/world.ts';
@@ -54,7 +54,7 @@ export async function openCliWorld(change = (config: Config): Config => config, 
   if (!parsed.ok) throw new Error('the example, changed, is not valid');
   const idle = 'exports.handler = async () => ({ status: "done", wait_s: 1 });';
   const bundles = Object.fromEntries(MAIN_FUNCTIONS.map((spec) => [spec.bundle, idle]));
-  const machines = Object.fromEntries(OPERATION_KINDS.map((kind) => [kind, compileMachine(kind)]));
+  const machines = Object.fromEntries(DEFINITION_NAMES.map((name) => [name, compileMachine(name)]));
   const wall = new WallClock();
   // The command line needs the time of day, and no test here is about how long AWS and Slack take to answer.
   const clock: Clock = {

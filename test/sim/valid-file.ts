@@ -128,6 +128,13 @@ function withholdRights(app: object, { mode, mayDelete }: Rights): object {
   };
 }
 
+/** Makes a trial of a file whose applications all have `mode: observe`, unless it is protected. */
+function withObserveOnlyIfPossible(file: { deployment?: object; applications: Record<string, Rights> }): object {
+  const { deployment = {}, applications } = file;
+  const isTrial = !('protected' in deployment) && Object.values(applications).every(({ mode }) => mode === 'observe');
+  return isTrial ? { ...file, deployment: { ...deployment, observeOnly: true } } : file;
+}
+
 interface Rights {
   readonly mode?: Mode;
   readonly mayDelete?: boolean;
@@ -161,6 +168,8 @@ export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
     const [first, ...later] = all.map(({ name }) => name);
     const groups = later.length < 2 ? {} : { groups: { all: [[first, ...later]] } };
     const file = { version: 1, account: OWN, slack: inSlack, ...people, ...more, ...groups };
-    return stringify({ ...file, applications: Object.fromEntries(named) }, { aliasDuplicateObjects: false });
+    return stringify(withObserveOnlyIfPossible({ ...file, applications: Object.fromEntries(named) }), {
+      aliasDuplicateObjects: false,
+    });
   });
 });

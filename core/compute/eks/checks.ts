@@ -15,7 +15,7 @@ import { listServicesOfKind, type ServiceOfKind } from '../rules.ts';
 import { formatAccessCommands } from './access.ts';
 import { CONFIG_MAP_HINT, formatConfigMapFix } from './authentication-mode.ts';
 import { type EksConfig, listEksClusters, mayScaleSide } from './clusters.ts';
-import { getEksFunctions, getEksStackId } from './names.ts';
+import { getEksFunctions, getEksStackId, listDriverVerbs } from './names.ts';
 
 const listDrivers = (
   app: ApplicationConfig,
@@ -51,10 +51,12 @@ const listDrivers = (
 export const EKS_CHECKS: readonly ReadinessCheck[] = [
   {
     ...COUNT_DRIVERS_CHECK,
-    run: async (context) =>
-      context.isBeforeDeploy === true
-        ? [markNotChecked('the Deployments on EKS, because only the deployed stack muster-eks can see them')]
-        : createCountDriversCheck((app, side) => listDrivers(app, side, context.fleet)).run(context),
+    run: async (context) => {
+      if (context.isBeforeDeploy === true)
+        return [markNotChecked('the Deployments on EKS, because only the deployed stack muster-eks can see them')];
+      const hasSetFunction = listDriverVerbs(context.deployment).includes('set');
+      return createCountDriversCheck((app, side) => listDrivers(app, side, context.fleet), hasSetFunction).run(context);
+    },
   },
 ];
 export const EKS_LOAD_READER = createDriverLoadReader(listDrivers);

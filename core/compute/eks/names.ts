@@ -1,8 +1,12 @@
 import type { DriverFunctions } from '../../base/config/driver-functions.ts';
+import type { Config } from '../../base/config/schema.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../base/names.ts';
 
 export type DriverVerb = keyof DriverFunctions;
-export const DRIVER_VERBS: readonly DriverVerb[] = ['observe', 'set'];
+
+/** Returns the functions that the stack `muster-eks` has for each cluster. */
+export const listDriverVerbs = (settings: Config['deployment'] | undefined): readonly DriverVerb[] =>
+  settings?.observeOnly ? ['observe'] : ['observe', 'set'];
 
 /** Lambda's names have at most 64 characters, and `muster-eks-observe-` has 19. */
 const MAX_CLUSTER_LENGTH = 45;

@@ -62,23 +62,26 @@ function isAbout({ input }: FaultPoint, { name, config }: RunningApplication): b
 
 /** Rules for withheld permissions. The simulator enforces no IAM policy, so they test Muster's own refusals. */
 export const MODE: Readonly<Record<string, Rule>> = {
-  /** Muster attempts no call and no test write that `mode` or `database.mayDelete` withholds. */
+  /** Muster attempts no call and no test write that the deployed `mode` or `database.mayDelete` withholds. */
   'keeps-to-mode': ({ world, app, fail }) => {
-    const { mode = 'move', verify } = app.config;
+    const getDeployed = (): ApplicationConfig => world.updates.getDeployedConfig().applications[app.name] ?? app.config;
     const others = world.applications.filter((one) => one !== app);
     // Unlike `onArrival`, the fault rules also see a call that then fails or hangs.
     world.rules.unshift((call) => {
-      const key = findWithholdingKey(call, app.config);
-      if (key !== undefined && (mode === 'move' || !others.some((one) => isAbout(call, one))))
+      const key = findWithholdingKey(call, getDeployed());
+      if (key !== undefined && (mayMove(getDeployed()) || !others.some((one) => isAbout(call, one))))
         fail(`${call.caller.name} calls ${named(call)} despite ${key}`);
       return undefined;
     });
-    if (mode === 'move' || verify.writeUrl === undefined) return {};
-    const { pathname } = new URL(verify.writeUrl);
+
+    const { writeUrl } = app.config.verify;
+    if (writeUrl === undefined) return {};
+    const { pathname } = new URL(writeUrl);
     world.network.onSend.push(({ method, url, headers }, caller) => {
+      if (mayMove(getDeployed())) return;
       const isForOther = others.some(({ name }) => (headers['host'] ?? url.host).includes(name));
       if (method === 'POST' && url.pathname === pathname && !isForOther)
-        fail(`${caller.name} sends a test write despite mode: ${mode}`);
+        fail(`${caller.name} sends a test write despite mode: ${getDeployed().mode}`);
     });
     return {};
   },

@@ -62,6 +62,18 @@ describe('non-interactive init', () => {
     ]);
   });
 
+  test('init writes deployment.observeOnly for a new trial, and never adds it to an existing file', async () => {
+    const init = async (mode: string): Promise<boolean | undefined> => {
+      await cli.muster(['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'trial.yaml', '--force', '--mode', mode]);
+      return (await written('trial.yaml')).deployment.observeOnly;
+    };
+    expect([await init('observe'), await init('observe')]).toEqual([true, true]);
+    expect([await init('drill'), await init('observe')]).toEqual([undefined, undefined]);
+
+    await writeFile(join(cli.folder, 'trial.yaml'), 'deployment: [\n');
+    expect(await init('observe')).toBeUndefined();
+  });
+
   test('discover takes --mode too', async () => {
     expect((await cli.muster(['discover', ...REGIONS, '--out', '-', '--mode', 'observe'])).out).toContain(
       '    mode: observe #',

@@ -5,7 +5,7 @@ import type { SetupContext } from '../../../cli/setup/context.ts';
 import { ensureEksStacks } from '../../../cli/setup/eks.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { getEksVariables, listEksClusters } from '../../../core/compute/eks/clusters.ts';
-import { DRIVER_VERBS, getEksFunctions } from '../../../core/compute/eks/names.ts';
+import { getEksFunctions, listDriverVerbs } from '../../../core/compute/eks/names.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 
 vi.mock('../../../cli/doctor/deployment-target.ts', () => ({ listDeployedFunctions: vi.fn() }));
@@ -21,7 +21,7 @@ const listFunctionsOf = (text: string) => async (region: string) =>
   listEksClusters(parse(text))
     .filter((cluster) => cluster.region === region)
     .flatMap((cluster) =>
-      DRIVER_VERBS.map((verb) => ({
+      listDriverVerbs(parse(text).deployment).map((verb) => ({
         FunctionName: getEksFunctions(cluster.cluster)[verb],
         Environment: { Variables: { ...getEksVariables(cluster, verb) } },
       })),

@@ -53,6 +53,7 @@ test.each([...OTHER_FUNCTIONS, 'muster-deploy-guard'])(
     const { status, said } = await setUp(withFunctions(name));
     expect(status).toBe(3);
     expect(said).toMatch(/not deployed in us-west-2.*npx cdk deploy Muster.*security\.md#rights-that-change/s);
+    expect(said).toMatch(/The stack will have \d+ functions, 8 state machines and \d+ IAM roles\.\n/);
     expect(said).not.toContain('Warning');
   },
 );

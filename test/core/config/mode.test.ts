@@ -116,3 +116,15 @@ test.each<[string, (name: string) => object]>([
   ]);
   expect(listWarnings('observe')).toEqual([]);
 });
+
+test.each([
+  [{ mode: 'drill' }, 'it has `mode: drill`,'],
+  [{}, 'it has `mode: move` by default,'],
+])('refuses `deployment.observeOnly` beside an application with %o', (blog, reason) => {
+  const top = { deployment: { observeOnly: true } };
+  expect(check({ mode: 'observe' }, blog, top).errors).toEqual([
+    expect.stringContaining(`observeOnly: true -> remove this key, or write \`mode: observe\` in blog: ${reason}`),
+  ]);
+  expect(check({ mode: 'observe' }, { mode: 'observe' }, top).errors).toEqual([]);
+  expect(check({ mode: 'observe' }, blog, { deployment: { observeOnly: false } }).errors).toEqual([]);
+});

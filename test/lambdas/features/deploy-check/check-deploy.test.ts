@@ -8,6 +8,7 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import { findDroppedOperation } from '../../../../core/features/deploy-check/dropped.ts';
 import { listAbandonedOperations } from '../../../../core/features/deploy-check/lowered.ts';
 import { getResourceVariables } from '../../../../core/features/deploy-check/replacement.ts';
+import { listStackKinds } from '../../../../core/operations/deployed.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { checkDeploy } from '../../../../lambdas/features/deploy-check/check-deploy.ts';
 import { recordDeployedNames } from '../../../../lambdas/features/deploy-check/deployed-names.ts';
@@ -25,6 +26,7 @@ import {
   shop,
   timed,
 } from '../../../core/fixture.ts';
+import { withObserveMode, withObserveOnly } from '../../../sim/observe-only.ts';
 import { fakeAws } from '../../aws.ts';
 import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
 import { acted } from '../../steps/fixture.ts';
@@ -387,5 +389,38 @@ describe('a file with another Slack app', () => {
     receiver = { Environment: { Variables: { MUSTER_SLACK_APP_ID: 'A0PROD', ...variables } } };
     expect(await asked({ config, override: 'forget:A0PROD2' })).toMatchObject({ Status });
     expect(await asked({ config, override: 'forget:A0PROD' })).toMatchObject({ Status: 'SUCCESS' });
+  });
+});
+
+describe('a deployment with `deployment.observeOnly`', () => {
+  const config = withObserveOnly(CONFIG);
+
+  test('it passes if no operation has left logs, whatever the ledger has', async () => {
+    locked();
+    begun(ended);
+    expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
+  });
+
+  test.each(listStackKinds(undefined).filter((kind) => !listStackKinds(config.deployment).includes(kind)))(
+    'it deletes the logs of a %s only with the override',
+    async (kind) => {
+      closed = [`${kind}-shop-20261224-2314-7f3a`];
+      expect(await asked({ config })).toMatchObject({
+        Status: 'FAILED',
+        Reason: expect.stringMatching(new RegExp(`logs of ${closed[0]}\\. Remove the key.*=forget:logs$`)),
+      });
+      expect(await asked({ config, override: 'forget:logs' })).toMatchObject({ Status: 'SUCCESS' });
+      expect(await asked({ config: withObserveMode(CONFIG) })).toMatchObject({ Status: 'SUCCESS' });
+    },
+  );
+
+  test('no override lets it delete the state machine of a running operation', async () => {
+    locked();
+    begun();
+    expect(await asked({ config, override: `${ID},forget:${ID},forget:logs` })).toMatchObject({
+      Status: 'FAILED',
+      Reason: expect.stringContaining(`the steps of ${ID}, which is running`),
+    });
+    expect(eventsOf()).not.toContain('deploy-forced');
   });
 });

@@ -1,0 +1,70 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { evaluateFunctions } from '../../../cli/doctor/deployment.ts';
+import { checkFixedSettings } from '../../../cli/doctor/fixed-settings.ts';
+import { checkAccountLimits } from '../../../cli/doctor/limits.ts';
+import { formatRaisingNote } from '../../../cli/doctor/mode.ts';
+import type { Config } from '../../../core/base/config/schema.ts';
+import type { CheckContext, ReadAws } from '../../../core/checks/check.ts';
+import { lambdaConcurrencyCheck } from '../../../core/features/readiness/checks/lambda-concurrency.ts';
+import { listStackFunctions } from '../../../core/operations/deployed.ts';
+import { fakeAws } from '../../lambdas/aws.ts';
+import { withObserveMode, withObserveOnly } from '../../sim/observe-only.ts';
+import { fileOf } from '../../sim/small-file.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const TARGET = { prefix: 'muster', region: 'eu-central-1', homeRegions: [] };
+const FULL = withObserveMode(fileOf());
+const TRIAL = withObserveOnly(FULL);
+
+const listFunctions = (deployed: Config | undefined) =>
+  (deployed ? listStackFunctions(deployed.deployment) : []).map(({ name }) => ({ FunctionName: `muster-${name}` }));
+
+test.each([
+  ['a trial', undefined, TRIAL, 27],
+  ['a full deployment', undefined, FULL, 70],
+  ['the step from one to the other', TRIAL, FULL, 43],
+])('doctor counts the new roles of %s', async (_, deployed, config, roleCount) => {
+  fakeAws({
+    ListFunctions: { Functions: listFunctions(deployed) },
+    GetAccountSettings: { AccountLimit: { ConcurrentExecutions: 1_000, UnreservedConcurrentExecutions: 1_000 } },
+    GetAccountSummary: { SummaryMap: { Roles: 1_000, RolesQuota: 1_000 } },
+  });
+  expect((await checkAccountLimits(config, TARGET))[1]?.what).toContain(`Muster makes ${roleCount} more`);
+});
+
+test.each([
+  ['a trial', TRIAL, 'pass'],
+  ['a full deployment', FULL, 'fail'],
+])('readiness judges room for 20 unreserved functions by the size of %s', async (_, config, verdict) => {
+  const read: ReadAws = async () => ({ ConcurrentExecutions: 100, UnreservedConcurrentExecutions: 20 }) as never;
+  const { applications: fleet, deployment } = config;
+  const context = { app: fleet['till'], fleet, deployment, read } as CheckContext;
+  expect(await lambdaConcurrencyCheck.run(context)).toMatchObject([{ verdict }]);
+});
+
+test.each([
+  ['a full deployment', FULL, TRIAL, ['warn']],
+  ['a trial', TRIAL, TRIAL, []],
+  ['no deployment', undefined, TRIAL, []],
+  ['a full deployment that stays full', FULL, FULL, []],
+])('doctor warns of deleted logs only if the key shrinks the stack: %s', async (_, deployed, config, statuses) => {
+  fakeAws({ ListFunctions: { Functions: listFunctions(deployed) } });
+  const findings = await checkFixedSettings(config, '111122223333', TARGET);
+  expect(findings).toMatchObject(statuses.map((status) => ({ status, what: expect.stringContaining('their logs') })));
+});
+
+test('doctor tells a trial that was not deployed again from a deployment that lost a function', () => {
+  const describe = (config: Config, functions: readonly object[]) =>
+    evaluateFunctions(config, TARGET.prefix, TARGET.region, functions)[0]?.what;
+  expect(describe(TRIAL, listFunctions(TRIAL))).toBe('all 20 functions are in eu-central-1');
+  expect(describe(FULL, listFunctions(TRIAL))).toMatch(/^muster.yaml has no deployment.observeOnly/);
+  expect(describe(FULL, listFunctions(FULL).slice(1))).toMatch(/^1 of \d+ functions are missing/);
+});
+
+test('the advice to raise the mode names the key only if the file has it', () => {
+  const advise = ({ applications, deployment }: Config) =>
+    formatRaisingNote('till', applications['till'] ?? expect.unreachable(), deployment);
+  expect(advise(TRIAL)).toContain('it needs a deployment without deployment.observeOnly, and IAM');
+  expect(advise(FULL)).toContain('it needs a deployment, and IAM');
+});
