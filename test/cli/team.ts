@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
 import { globSync, statSync } from 'node:fs';
-import { chmod, mkdtemp, rm, symlink } from 'node:fs/promises';
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { buildPackage } from '../../scripts/build-cli.ts';
-import { ROOT } from '../contract/sources.ts';
+import { formatInstallCommand, linkCdk, packArchive } from './archive.ts';
 
 const run = promisify(execFile);
 
@@ -48,18 +48,11 @@ export async function openTeam(): Promise<Team> {
       return { status: code, said: stdout + stderr };
     }
   };
-  const packed = await run('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', folder], {
-    ...options,
-    cwd: ROOT,
-  });
-  const [pack] = JSON.parse(packed.stdout) as [{ filename: string; size: number; files: { path: string }[] }];
-  // Without the network: CDK is linked below, as npm would install it.
-  const { status, said } = await type(`npm install --legacy-peer-deps --no-audit --no-fund ./${pack.filename}`);
+  const pack = await packArchive(folder, env);
+  const { status, said } = await type(formatInstallCommand(`./${pack.filename}`));
   if (status !== 0) throw new Error(said);
+  await linkCdk(folder);
   const modules = join(folder, 'node_modules');
-  for (const name of ['aws-cdk-lib', 'constructs', 'aws-cdk'])
-    await symlink(join(ROOT, 'node_modules', name), join(modules, name));
-  await symlink('../aws-cdk/bin/cdk', join(modules, '.bin/cdk'));
   const own = globSync('muster/**', { cwd: modules }).map((path) => join(modules, path));
   for (const path of own) await chmod(path, statSync(path).isDirectory() ? 0o555 : 0o444);
   await chmod(join(modules, 'muster/dist/muster.cjs'), 0o555);

@@ -74,9 +74,14 @@ export async function loseHome(world: World): Promise<void> {
   narrate(`${HOME} is lost`);
 }
 
+interface ForcedOptions extends Pick<Request, 'isStrict'> {
+  /** Where the comparison of the orders begins, if an earlier outage must not count. */
+  readonly firstOrder?: Order;
+}
+
 /** Home is lost, unless it is already, and people promote the standby. */
-export async function promoteByForce(world: World, options: Pick<Request, 'isStrict'> = {}): Promise<Played> {
-  const first = world.orders.find(({ region }) => region === HOME);
+export async function promoteByForce(world: World, { firstOrder, ...options }: ForcedOptions = {}): Promise<Played> {
+  const first = firstOrder ?? world.orders.find(({ region }) => region === HOME);
   assert.ok(first !== undefined);
   if (world.faults.lost !== HOME) await loseHome(world);
   const played = await operate(world, { command: 'promote shop', isForced: true, ...options });

@@ -41,7 +41,7 @@ async function hasTestWrite({ databases }: World): Promise<boolean> {
   return (await Promise.all(REGIONS.map((region) => databases.query(region, query)))).includes('t');
 }
 
-async function checkAlert({ slack }: World): Promise<void> {
+export async function checkAlert({ slack }: World): Promise<void> {
   const alert = await waitFor('the alert', () =>
     slack.messages.find((message) => /Muster cannot move shop.*muster runbook shop/.test(readText(message))),
   );

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Front } from '../aws/front.ts';
-import { promoteByForce } from '../moves.ts';
+import { promoteByForce, waitForOrder } from '../moves.ts';
 import { listAliases } from '../parts/route53.ts';
 import { CHANNEL_NAME, NAMES_BY_USER } from '../parts/slack.ts';
 import { BOT_TOKEN, SIGNING_SECRET } from '../parts/slack-user.ts';
@@ -9,7 +9,9 @@ import { readStatus } from '../people.ts';
 import { HOME, RESOLVER, SHOP_NAME, STANDBY } from '../shop.ts';
 import { narrate } from '../support.ts';
 import type { World } from '../world.ts';
-import { createRepository, editShop, runCommand } from './team.ts';
+import { checkDebugFile } from './debug-file.ts';
+import { createRepository, editConfig, editShop, runCommand } from './team.ts';
+import { checkLedgerIntact, exportLedger, measureStack, sitOutOutage } from './trial.ts';
 
 interface Deployment {
   readonly stack: string;
@@ -19,9 +21,10 @@ interface Deployment {
 
 const CHECKED_MUSTER: Deployment = { stack: 'muster', checks: 1 };
 
-/** Follows the README and docs/start/try.md up to `mode: move`. Then home is lost, and two people promote. */
+/** Follows the README and docs/start/try.md from a trial to `mode: move`. Then home is lost, and two people promote. */
 export async function setUpAndPromote(world: World): Promise<void> {
   const takeDeployments = trackDeployments(world.front);
+  await createRepository(world.archive ?? assert.fail('The scenario has no archive.'));
   await draftConfig();
   await setUp(world);
   assert.deepEqual(takeDeployments(), [{ stack: 'CDKToolkit', checks: 0 }, CHECKED_MUSTER, CHECKED_MUSTER]);
@@ -30,13 +33,23 @@ export async function setUpAndPromote(world: World): Promise<void> {
     /"muster-deploy-guard".*"dynamodb".*ResourceNotFoundException/,
     'The first deploy check should have run before the table existed.',
   );
+  const { resourceCount, roleCount } = measureStack();
+  assert.ok(resourceCount <= 150 && roleCount <= 30, 'The trial is too large.');
+
+  await sitOutOutage(world);
+  await checkDebugFile(['self-test']);
+  const trialEvents = await exportLedger();
 
   await raiseToMove();
   assert.deepEqual(takeDeployments(), [{ stack: 'muster-stop', checks: 0 }, CHECKED_MUSTER]);
+  assert.ok(measureStack().roleCount > roleCount, 'The deployment has added no step.');
+
   await readStatus(world);
-  const { confirmations } = await promoteByForce(world);
+  const { confirmations, operation } = await promoteByForce(world, { firstOrder: await waitForOrder(world, HOME) });
   assert.notDeepEqual(confirmations, [], 'The promote has run without a second person.');
   assert.equal(await world.databases.query(STANDBY, 'select pg_is_in_recovery()'), 'f', 'The standby is no writer.');
+  await checkLedgerIntact(trialEvents, operation);
+  await checkDebugFile(['promote', 'self-test']);
 }
 
 /** Returns a function that returns the deployments that have succeeded since its last call. */
@@ -57,7 +70,6 @@ function trackDeployments({ calls, deployments }: Front): () => readonly Deploym
 }
 
 async function draftConfig(): Promise<void> {
-  createRepository();
   const approvers = Object.values(NAMES_BY_USER).map((name) => `--approver '${name}'`);
   await runCommand(`muster init --mode observe --home ${HOME} --standby ${STANDBY} ${approvers.join(' ')}`);
   editShop({
@@ -73,6 +85,7 @@ async function setUp({ slack }: World): Promise<void> {
   const secrets = { SLACK_SIGNING_SECRET: SIGNING_SECRET, SLACK_BOT_TOKEN: BOT_TOKEN };
   const output = await runCommand(`muster setup --yes --channel ${CHANNEL_NAME}`, secrets);
   checkReport(output);
+  assert.match(output, /The stack will have \d+ functions, 1 state machine/, 'setup has not stated the size.');
   assert.match(output, /do: .*muster adopt-record shop/, 'The report does not advise the strategy stop.');
   assert.match(output, /minutes for the readiness checks\.\n+(?!\n|Warning)/, 'The readiness checks have not run.');
   slack.requestUrl = parseRequestUrl(output);
@@ -96,6 +109,9 @@ async function raiseToMove(): Promise<void> {
     'traffic.healthCheckId': 'pending',
     'traffic.recordsInStack': false,
   });
+  await assert.rejects(runCommand('cdk deploy Muster --require-approval never'), /observeOnly.*remove this key/);
+  editConfig((config) => config.deleteIn(['deployment', 'observeOnly']));
+
   const outputs = await runCommand('cdk deploy Stop --require-approval never');
   const id = /HealthCheckOf\w+ = (\S+)/.exec(outputs)?.[1] ?? assert.fail('Stop has no output for its health check.');
   editShop({ 'traffic.healthCheckId': id });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
-import { ROOT } from '../../contract/sources.ts';
+import { type Document, parseDocument } from 'yaml';
+import { formatInstallCommand, linkCdk } from '../../cli/archive.ts';
 import { narrate } from '../support.ts';
 
 /** The team's repository, in the scenario's folder. */
@@ -26,13 +26,15 @@ const ENVIRONMENT: NodeJS.ProcessEnv = {
   npm_config_update_notifier: 'false',
 };
 
-/** Creates a repository that has only the commands `muster` and `cdk`. */
-export function createRepository(): void {
-  mkdirSync(BIN, { recursive: true });
-  symlinkSync(join(ROOT, 'dist/muster.cjs'), join(BIN, 'muster'));
-  symlinkSync(join(ROOT, 'node_modules/aws-cdk/bin/cdk'), join(BIN, 'cdk'));
+/** Creates a repository that has only Muster's archive and CDK installed. */
+export async function createRepository(archive: string): Promise<void> {
+  mkdirSync(FOLDER);
   writeFileSync(join(FOLDER, 'package.json'), '{}');
+  await runCommand(formatInstallCommand(archive));
+  await linkCdk(FOLDER);
 }
+
+export const readTeamFile = (name: string): string => readFileSync(join(FOLDER, name), 'utf8');
 
 /** Runs a line of shell in the repository, and returns its output. Throws unless it ends with status 0. */
 export async function runCommand(line: string, environment: NodeJS.ProcessEnv = {}): Promise<string> {
@@ -52,10 +54,15 @@ export async function runCommand(line: string, environment: NodeJS.ProcessEnv = 
   return output;
 }
 
+export function editConfig(edit: (config: Document) => void): void {
+  const config = parseDocument(readTeamFile('muster.yaml'));
+  edit(config);
+  writeFileSync(join(FOLDER, 'muster.yaml'), String(config));
+}
+
 /** Sets keys of the application in muster.yaml, such as `traffic.strategy`. */
 export function editShop(values: Readonly<Record<string, unknown>>): void {
-  const file = join(FOLDER, 'muster.yaml');
-  const config = parseDocument(readFileSync(file, 'utf8'));
-  for (const [key, value] of Object.entries(values)) config.setIn(['applications', 'shop', ...key.split('.')], value);
-  writeFileSync(file, String(config));
+  editConfig((config) => {
+    for (const [key, value] of Object.entries(values)) config.setIn(['applications', 'shop', ...key.split('.')], value);
+  });
 }
