@@ -118,15 +118,31 @@ resource "aws_appautoscaling_target" "web" {
 
 resource "aws_cloudwatch_metric_alarm" "errors" {
   alarm_name          = "shop-errors" # for `verify.alarms` in muster.yaml
-  namespace           = "AWS/ApplicationELB"
-  metric_name         = "HTTPCode_ELB_5XX_Count"
-  dimensions          = { LoadBalancer = local.platform.balancer.arn_suffix }
-  statistic           = "Sum"
-  period              = 60
   evaluation_periods  = 1
   comparison_operator = "GreaterThanOrEqualToThreshold"
   threshold           = 10
   treat_missing_data  = "notBreaching"
+
+  metric_query {
+    id          = "errors"
+    expression  = "balancer + tasks"
+    return_data = true
+  }
+
+  # The load balancer counts its own errors apart from those that the tasks send.
+  dynamic "metric_query" {
+    for_each = { balancer = "HTTPCode_ELB_5XX_Count", tasks = "HTTPCode_Target_5XX_Count" }
+    content {
+      id = metric_query.key
+      metric {
+        namespace   = "AWS/ApplicationELB"
+        metric_name = metric_query.value
+        dimensions  = { LoadBalancer = local.platform.balancer.arn_suffix }
+        stat        = "Sum"
+        period      = 60
+      }
+    }
+  }
 }
 
 resource "aws_route53_record" "shop" {
