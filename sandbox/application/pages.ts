@@ -14,6 +14,43 @@ export interface Pages {
   readonly tested: readonly Page[];
 }
 
+/**
+ * Returns how a GET of this path fails, or undefined if it does not. The health endpoint, the test write and Route 53's
+ * checkers are always spared.
+ */
+export type PageFault = (path: string) => number | 'hang' | undefined;
+
+export interface PageFaults {
+  /** Breaks pages in `region`, independently of its other faults. With undefined they work again. */
+  set(region: string, fault: PageFault | undefined): void;
+  /** Counts a GET, and returns how it fails. */
+  request(region: string, path: string): ReturnType<PageFault>;
+  countRequests(region: string): number;
+  mayHang(region: string): boolean;
+  /** Returns whether the team tests pages, and all of them fail now. */
+  doAllFail(region: string): boolean;
+}
+
+export function createPageFaults({ health, tested }: Pages): PageFaults {
+  const faults = new Map<string, PageFault | undefined>();
+  const counts = new Map<string, number>();
+  const paths = tested.map(({ path }) => path).filter((path) => path !== health);
+  const countRequests = (region: string): number => counts.get(region) ?? 0;
+  return {
+    set: (region, fault) => {
+      faults.set(region, fault);
+    },
+    request: (region, path) => {
+      if (path === health) return undefined;
+      counts.set(region, countRequests(region) + 1);
+      return faults.get(region)?.(path);
+    },
+    countRequests,
+    mayHang: (region) => faults.get(region) !== undefined,
+    doAllFail: (region) => paths.length > 0 && paths.every((path) => faults.get(region)?.(path) !== undefined),
+  };
+}
+
 /** The default URL paths, for an application without a configuration. */
 export const USUAL_PAGES: Pages = { health: '/healthz', write: '/muster/check-write', tested: [] };
 
