@@ -32,6 +32,7 @@ import { getExecutedPlan } from '../steps/promote-database/executed-plan.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
+import { listFailedPages } from '../steps/verify/failed-pages.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import { type BackupFollowUp, listBackupFollowUps } from './backup-follow-ups.ts';
 import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-work.ts';
@@ -39,6 +40,7 @@ import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-
 /** A task that remains after a move. People type its `kind` to dismiss it. */
 export type FollowUp =
   | FenceFollowUp
+  | SmokeTestFollowUp
   | SkippedFollowUp
   | UnmovedFollowUp
   | MoveFollowUp<'code'>
@@ -73,6 +75,14 @@ interface FenceFollowUp extends MoveFollowUp<'fence'> {
   readonly isOpenForUsers?: true;
   /** The deployed mode forbids Muster to hold the fence, or the region is a former home. */
   readonly isAbandoned?: true;
+}
+
+/** Smoke tests failed in the new region when the move ended. Muster does not send them again. */
+interface SmokeTestFollowUp extends MoveFollowUp<'smoke-test'> {
+  readonly application: string;
+  /** The move's target region. */
+  readonly to: string;
+  readonly names: readonly string[];
 }
 
 interface SkippedFollowUp extends MoveFollowUp<'skipped'>, SkippedWork {
@@ -140,6 +150,7 @@ export function listFollowUps(
 
   const followUps: readonly FollowUp[] = [
     ...listFenceFollowUps(fenceHolder, deployedApp),
+    ...listSmokeTestFollowUps(intentHolder),
     ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({
       ...entry,
       says,
@@ -204,6 +215,15 @@ const listFollowUpIfOpen = <Kind extends FollowUp['kind']>(
   operation?.ended !== undefined && isOpen(operation)
     ? [{ kind, operation: operation.id, region: operation.plan.from }]
     : [];
+
+function listSmokeTestFollowUps(move: Operation | undefined): readonly SmokeTestFollowUp[] {
+  if (move === undefined || isBackHomeWithoutFailback(move)) return [];
+  const { application, id, plan } = move;
+  const names = listFailedPages(move);
+  return names.length === 0
+    ? []
+    : [{ kind: 'smoke-test', operation: id, region: plan.from, application, to: plan.to, names }];
+}
 
 export function listUnmovedFollowUps(move: Operation | undefined): readonly UnmovedFollowUp[] {
   if (move === undefined || !isMoveFromHome(move.plan) || isBackHomeWithoutFailback(move)) return [];

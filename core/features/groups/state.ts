@@ -12,6 +12,7 @@ import { findPendingAbort } from '../../engine/runner/stall.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listNextActions, type NextAction } from '../../slack/messages/next-action.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
+import { listFailedPages } from '../../steps/verify/failed-pages.ts';
 
 /** Returns the members that people are asked to approve now. */
 export const listMembersAwaitingApproval = (
@@ -63,6 +64,7 @@ function formatMemberState(member: Operation, config: Config, now: string): stri
   if (phase.phase === 'aborting' || findPendingAbort(member)) return 'Aborting';
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return phase.outcome.toUpperCase();
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
+  if (listFailedPages(member).length > 0) return 'Moved, but a smoke test FAILED';
   if (hasTargetServedUsers(member) && hasReachedGoal(member, 'verify')) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';
   const [nextAction] = listNextActions(member);

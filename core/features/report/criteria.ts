@@ -9,6 +9,7 @@ import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatOutageSentence } from '../../slack/messages/measured.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
+import { describeFailedPages } from '../../steps/verify/failed-pages.ts';
 import { stripMrkdwn } from './strip-mrkdwn.ts';
 
 /** A target, the measured value, and how it was measured. */
@@ -109,15 +110,16 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   const { ended, plan, steps } = operation;
   const { recoveryTarget_s, lossTarget_s } = getRecoveryTargets(app);
   const verifyStep = steps.get('verify');
+  const shortfall = verifyStep?.outcome === 'done' ? describeFailedPages(operation) : verifyStep?.outcome;
   const verifyCriterion: ReportCriterion = {
     name: 'Served and verified from outside',
     target: 'yes',
     how: verifyStep?.detail ?? '',
     ...(verifyStep?.outcome === undefined
       ? NOT_MEASURED
-      : verifyStep.outcome === 'done'
+      : shortfall === undefined
         ? { measured: 'yes', verdict: 'met' }
-        : { measured: `no: ${verifyStep.outcome}`, verdict: 'missed' }),
+        : { measured: `no: ${shortfall}`, verdict: 'missed' }),
   };
   if (!isMove(plan)) return [];
   const { recovery, loss } = toPastRunMetrics(operation, app) ?? {};

@@ -7,6 +7,8 @@ export function describeRecovery(
   home: string,
   { users, verdict }: Pick<PlanFacts, 'users' | 'verdict'>,
 ): string | undefined {
+  if (users?.failedPages !== undefined) return undefined;
+
   const isHomeUsed = users?.regions.includes(home) === true;
   if (isHomeUsed && users.canWrite === 'all')
     return `${home} ${users.writeWarning === undefined ? 'serves users' : 'passes its checks'} again`;
@@ -15,6 +17,11 @@ export function describeRecovery(
     ? `${home} passes its checks again`
     : undefined;
 }
+
+export const withFailedPages = <Facts extends Pick<PlanFacts, 'users'>>(
+  facts: Facts,
+  { failedPages }: Pick<Topology, 'failedPages'>,
+): Facts => (facts.users && failedPages ? { ...facts, users: { ...facts.users, failedPages } } : facts);
 
 /**
  * Returns whether the last of these rounds leaves home by force, and none has shown a working home since force was

@@ -46,6 +46,8 @@ export interface Topology {
   /** How long approvers have for a request (`expires_minutes`). Absent if no one can request the plan. */
   readonly approvalTime_s?: number;
   readonly home: HomeObservation;
+  /** See `UsersObserved.failedPages`. */
+  readonly failedPages?: readonly string[];
   /** `undefined`: the application has no database. */
   readonly database: Observed<DatabaseObserved> | undefined;
   /**

@@ -42,6 +42,11 @@ export interface UsersObserved {
   readonly writeFailure?: string;
   /** See `Placement.writeWarning`. Messages apply it with `withWriteWarning`. */
   readonly writeWarning?: string;
+  /**
+   * The smoke tests that fail at home while its other checks pass. Only a rescue sends them there, until it interrupts
+   * users. They never change `canWrite`. Absent before ledger version 12.
+   */
+  readonly failedPages?: readonly string[];
   /** True if the application's public name blocks Muster's probes, so Muster cannot see what users get. */
   readonly isNameClosed?: true;
   /** True if `canWrite` is `some` only according to target health. No probe passed, so all users may be failing. */

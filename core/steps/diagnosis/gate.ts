@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Need } from '../../base/need.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
+import { isRescueMove } from '../../engine/entrances.ts';
 import { isHomeLost } from '../../engine/folds/lost-region.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/runner/steps.ts';
@@ -10,6 +11,7 @@ import { listNeeds } from '../../plan/assessment/needs.ts';
 import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { listLoadBalancedServices } from '../../plan/capacity/idle-services.ts';
 import { NO_TASK_CODE } from '../../plan/health/count-checks.ts';
+import { listPages } from '../../plan/health/pages.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isRegionLost } from '../../plan/placement/placement.ts';
 import { isMove, isMoveFromHome, type Plan } from '../../plan/plan.ts';
@@ -68,6 +70,13 @@ export const isTargetCold = ({ plan }: Operation, app: ApplicationConfig): boole
   isMoveFromHome(plan) &&
   (findOwnStep('capacity', app, plan) !== undefined ||
     listLoadBalancedServices(app).some((service) => service.idle.desired === 0 && !isWorkerService(service)));
+
+/** Returns whether a planned move must start a service before it tests the pages. A page may call any service. */
+export const arePagesCold = (operation: Operation, app: ApplicationConfig): boolean =>
+  isMoveFromHome(operation.plan) &&
+  !isRescueMove(operation) &&
+  listPages(app).length > 0 &&
+  app.services.some((service) => service.idle.desired === 0 && !isWorkerService(service));
 
 /**
  * Returns the API dependencies that are still checked before the move affects users. A failback checks fewer, because

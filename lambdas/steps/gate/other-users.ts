@@ -11,16 +11,18 @@ import { loadGroupOperations } from '../../engine/groups.ts';
 import { loadPartners } from '../../engine/partners.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { sampleHealth } from '../../plan/health-requests.ts';
+import { listPagesFailingAtHome } from '../../plan/pages.ts';
 import { doesEntranceFailAtHome } from './entrances.ts';
 
 const SAMPLE_OPTIONS = { timeout_ms: 3_000, checkCount: COUNTED_CHECKS };
 
 /**
- * Returns whether the move is still needed, although home's main entrance has recovered: by the users of a further
- * entrance, of a later wave, or of an application that shares a database.
+ * Returns whether the move is still needed, although home's health endpoint has recovered: by the users of a page, of a
+ * further entrance, of a later wave, or of an application that shares a database.
  */
 export async function doOthersNeedMove(context: StepContext): Promise<boolean> {
   const answers = await Promise.all([
+    doesPageFailAtHome(context.app),
     doesEntranceFailAtHome(context.app),
     isLaterWaveDown(context),
     isPartnerLeaving(context),
@@ -28,10 +30,13 @@ export async function doOthersNeedMove(context: StepContext): Promise<boolean> {
   return answers.includes(true);
 }
 
+const doesPageFailAtHome = async (app: StepContext['app']): Promise<boolean> =>
+  (await listPagesFailingAtHome(app)).length > 0;
+
 function isOutageRecorded(move: Operation): boolean {
   const users = listUserObservations(move).findLast(({ canWrite }) => canWrite !== 'unknown');
   const isRunning = move.request.requestedAt !== undefined && (move.ended ?? move.abort) === undefined;
-  return isRunning && users !== undefined && isOutage(users);
+  return isRunning && users !== undefined && (isOutage(users) || users.failedPages !== undefined);
 }
 
 /** Confirms each recorded outage, because one rollback may repair several applications, and a record can be a minute late. */
@@ -42,6 +47,7 @@ async function isAnyDown(moves: readonly Operation[]): Promise<boolean> {
 
     const { health, replies } = await sampleHealth(app, 'home', SAMPLE_OPTIONS);
     if (!health.known || getChecks(health.value).ok < Math.max(1, omitRateLimited(replies).length)) return true;
+    if (await doesPageFailAtHome(app)) return true;
   }
   return false;
 }

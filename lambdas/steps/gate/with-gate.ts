@@ -1,7 +1,13 @@
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { Note } from '../../../core/engine/runner/notes.ts';
 import { secondsSince } from '../../../core/engine/runner/waiting.ts';
-import { findGateClosedAt, isBeforeGate, isTargetCold, listNoticedSteps } from '../../../core/steps/diagnosis/gate.ts';
+import {
+  arePagesCold,
+  findGateClosedAt,
+  isBeforeGate,
+  isTargetCold,
+  listNoticedSteps,
+} from '../../../core/steps/diagnosis/gate.ts';
 import { isTargetComplete, shouldAwaitCapacity, toNoticedMove } from '../../../core/steps/preflight/gate-assessment.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
@@ -30,7 +36,8 @@ export function withGate<Observation, Action, Data>(
     const move = toNoticedMove(operation);
     if (!isBeforeGate(move) || !listNoticedSteps(move.plan).includes(id) || state?.status === 'paused') return false;
     const isNewlyVisible = isTargetComplete(move) && move.facts.assessment?.target.known === false;
-    const wasPreflightTooEarly = isTargetCold(move, configuredApp) || shouldAwaitCapacity(move) || isNewlyVisible;
+    const isCold = isTargetCold(move, configuredApp) || arePagesCold(operation, configuredApp);
+    const wasPreflightTooEarly = isCold || shouldAwaitCapacity(move) || isNewlyVisible;
     const preflightAt = wasPreflightTooEarly ? undefined : move.steps.get('preflight')?.endedAt;
     return [preflightAt, state?.waitEndedAt].every(
       (at) => at === undefined || secondsSince(at, now_ms) > PREFLIGHT_VALID_S,

@@ -1,7 +1,12 @@
 import { hasDatabase } from '../../../core/data/kinds.ts';
 import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';
-import { carryOverFindings, describeRecovery, isRecoveryNews } from '../../../core/plan/assessment/recovery.ts';
+import {
+  carryOverFindings,
+  describeRecovery,
+  isRecoveryNews,
+  withFailedPages,
+} from '../../../core/plan/assessment/recovery.ts';
 import { judgeUsers } from '../../../core/plan/assessment/watch-findings.ts';
 import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
@@ -43,7 +48,7 @@ export async function findHomeChange(
   const topology = await reobserve();
   if (topology.accessError !== undefined) return undefined;
   const users = judgeUsers(summarizeUsers(toPlacement(topology, app)), carryOverFindings(operation, topology));
-  const recovery = describeRecovery(plan.from, { users, verdict: topology.home.verdict });
+  const recovery = describeRecovery(plan.from, withFailedPages({ users, verdict: topology.home.verdict }, topology));
   if (mayAskAboutRecovery && recovery !== undefined)
     return { why: recovery, topology, isRenewal: true, isRecovery: true };
   return mayBeUnstoppable && isHomeUnstoppable(app, topology)

@@ -11,6 +11,7 @@ import { recordRoundIfDecided } from '../../engine/runner/round.ts';
 import { requireOperation } from '../../engine/runner/step-events.ts';
 import { withTestWrite } from '../../engine/test-write.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
+import { addFailedPages } from '../../plan/pages.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { planRepeatedRound } from '../plan-again.ts';
 
@@ -90,7 +91,7 @@ async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound
       lastRound.facts,
       withTestWrite(getPlanner(operation.plan.kind).observe, { operations: [operation] }),
     );
-    const repeatedRound = planRepeatedRound(operation, lastRound, app, topology);
+    const repeatedRound = planRepeatedRound(operation, lastRound, app, await addFailedPages(topology, app, operation));
     return { ...repeatedRound, observationText: `; ${repeatedRound.observationText}` };
   } catch (error) {
     return {

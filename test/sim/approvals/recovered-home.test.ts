@@ -5,6 +5,7 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { setDatabaseStatus } from '../exits/faults.ts';
 import { approveEach, measureWrites, waitForEndOrQuestion } from '../exits/steps.ts';
+import { breakPages } from '../moves/pages.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
@@ -160,6 +161,85 @@ test.each(['aurora', 'replica'] as const)('a database that has finished its rebo
     expect(story.findOpenOperation()).toMatchObject({ noReturn: undefined });
   }),
 );
+
+describe('a home whose health endpoint recovers while its page still fails', () => {
+  const PAGE_FAILURE = 'the smoke test front fails';
+  const ANY_RECOVERY = /(users|served|us-east-2 is healthy) again|has recovered|Decline(, unless| to stay| if)/;
+
+  async function repairHealthOnly(story: Story, app = story.app): Promise<void> {
+    await breakPages(story, 'home', () => 500, app);
+    rollBack(story, app);
+  }
+
+  test.each(['aurora', 'no-db'] as const)('is not called recovered, until the page works too (%s)', (database) =>
+    play(database, async (story) => {
+      await requestInOutage(story);
+      await repairHealthOnly(story);
+      await story.wait(1.3);
+      const { err } = await new TerminalUser(story.world, 'arn:aws:iam::111122223333:user/bo').type('approve shop');
+      for (const text of [readRequest(story), err, await story.look('approve shop', BO), story.readSlack()])
+        expect(text).not.toMatch(ANY_RECOVERY);
+      expect(readRequest(story)).toContain(PAGE_FAILURE);
+      // A forced move mutes the watch, whose alert then stays open.
+      const headline = isForced(story) ? 'has an open alert' : `passes its health check, but ${PAGE_FAILURE}`;
+      expect(await story.look('status shop')).toContain(`shop ${headline}`);
+
+      story.app.application.pageFaults.set(HOME, undefined);
+      await story.wait(1.3);
+      await expectRecoveryShown(story);
+    }),
+  );
+
+  test.each(['aurora', 'replica', 'no-db'] as const)('is left without a further question (%s)', (database) =>
+    play(database, async (story) => {
+      await requestInOutage(story);
+      await story.wait(1);
+      await readOutage(story);
+      await repairHealthOnly(story);
+      await story.submit(BO);
+      await expectHomeLeft(story);
+    }),
+  );
+
+  test('is left even if the page fails in the standby too', () =>
+    play('aurora', async (story) => {
+      await requestInOutage(story);
+      await readOutage(story);
+      await repairHealthOnly(story);
+      await breakPages(story, 'standby');
+      await story.submit(BO);
+      await expectHomeLeft(story);
+    }));
+
+  test('gets no advice to stay in the new plan after it was lost', () =>
+    play('aurora', async (story) => {
+      const endLoss = await story.begin('home-lost');
+      await story.wait(2);
+      await story.ask('promote shop');
+      await readOutage(story);
+      await breakPages(story, 'home');
+      endLoss();
+      await story.wait(3);
+      await story.submit(BO);
+      await waitForEndOrQuestion(story, 2);
+
+      expect(story.findOpenOperation()?.rounds).toHaveLength(2);
+      expect(readRequest(story)).not.toMatch(/again\. Decline to stay/);
+    }));
+
+  test('in a later wave does not wait for a first wave that has recovered', () =>
+    play(buildShape(['aurora', 'ecs', 'record'], ['aurora', 'ecs', 'record']), async (story) => {
+      await requestInOutage(story, 'all');
+      await readOutage(story, 'all');
+      rollBack(story);
+      await repairHealthOnly(story, story.world.applications[1]);
+      await story.wait(1.3);
+      expect(readRequest(story)).toMatch(/Serving users again:\*? shop\./);
+
+      await story.submit(BO);
+      await expectHomeLeft(story, 'blog');
+    }));
+});
 
 describe('a home that fails again', () => {
   async function approveAtRollback(story: Story): Promise<void> {
