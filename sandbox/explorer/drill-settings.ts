@@ -21,7 +21,7 @@ export const DRILL_SETTINGS = {
   },
   /** Lets a drill start new tasks. */
   drillStarts: { values: [false, false, true], isUnpaired: true, configure: addToDrill({ scaleOut_percent: 25 }) },
-  /** Accepts a risk in `readiness.leaveOut`. That changes the verdict, and must change no move. */
+  /** Accepts a risk in `readiness.leaveOut`. That changes the verdict. With `last-drill`, no page holds a move. */
   acceptedRisk: {
     values: [...NO_PARTS, ...RISKS, 'all'],
     isUnpaired: true,

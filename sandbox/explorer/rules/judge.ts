@@ -15,6 +15,7 @@ import { HARM } from './harm.ts';
 import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
 import { MODE } from './mode.ts';
+import { PAGES } from './pages.ts';
 import { RESUMPTION } from './resumption.ts';
 import { ROTATION } from './rotation.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
@@ -45,6 +46,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...ROTATION,
   ...MODE,
   ...ENTRANCES,
+  ...PAGES,
 };
 
 const formatTruth = ({ users, entrances = [], writer, workers }: Truth): string =>

@@ -92,6 +92,18 @@ test('a broken release is rolled back before the request, while it is open, and 
   );
 });
 
+test('a page breaks in either region, before planned moves and rescues, but in none of CI’s runs', () => {
+  const listDraws = (some: readonly Run[]) =>
+    some
+      .flatMap(({ acts }) => acts)
+      .flatMap(({ isDisaster, troubles }) => troubles.map(({ what }) => `${what}${isDisaster ? ' in a rescue' : ''}`))
+      .filter((what) => /^(home|standby)-page-/.test(what));
+  expect(listDraws(runs)).toEqual(
+    expect.arrayContaining(['standby-page-500', 'standby-page-500 in a rescue', 'standby-page-hangs', 'home-page-500']),
+  );
+  expect(listDraws(ciRuns)).toEqual([]);
+});
+
 test('about half of the generated runs are partial outages', () => {
   expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
 });
