@@ -44,7 +44,9 @@ export const PAGES: Readonly<Record<string, Rule>> = {
       if (app !== stage.app || !isAlone || isGateBlind(scene)) return;
 
       const samples = listSamples(scene, plannedAt_ms(move), move.noReturn.at);
-      if (samples[0]?.isWell && wasAlwaysTrue(samples, ({ brokenPagesIn }) => brokenPagesIn?.join() === to))
+      const isOnlyPageBroken = ({ brokenPagesIn, faultShares }: Truth): boolean =>
+        brokenPagesIn?.join() === to && faultShares[from] === 0;
+      if (samples[0]?.isWell && wasAlwaysTrue(samples, isOnlyPageBroken))
         scene.fail(`the ${move.plan.kind} has left ${from} without a question, although a page fails only in ${to}`);
     },
   }),

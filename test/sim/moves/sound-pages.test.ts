@@ -52,7 +52,10 @@ test('a page of a cold service does not hold the move that starts it', () => {
   const orders = { name: 'orders', home: place, standby: place, idle: { min: 0, desired: 0, max: 2 } };
   const config = changeShop(AURORA, (shop) => ({
     ...shop,
-    services: shop.services.flatMap((web) => (web.kind === 'ecs' ? [web, { ...web, ...orders }] : web)),
+    services: [
+      ...shop.services,
+      ...shop.services.filter((web) => web.kind === 'ecs').map((web) => ({ ...web, ...orders })),
+    ],
   }));
   return play(config, async (story) => {
     story.app.application.pageFaults.set(STANDBY, () => (isStepDone(story, 'scale-out') ? undefined : 503));
