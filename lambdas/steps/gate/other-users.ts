@@ -8,10 +8,10 @@ import { COUNTED_CHECKS, getChecks } from '../../../core/plan/health/checks.ts';
 import { isOutage } from '../../../core/plan/placement/users.ts';
 import { canChecksShowRecovery } from '../../../core/steps/preflight/recovered-home.ts';
 import { loadGroupOperations } from '../../engine/groups.ts';
+import { listPagesFailingAtHome } from '../../engine/pages.ts';
 import { loadPartners } from '../../engine/partners.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { sampleHealth } from '../../plan/health-requests.ts';
-import { listPagesFailingAtHome } from '../../plan/pages.ts';
 import { doesEntranceFailAtHome } from './entrances.ts';
 
 const SAMPLE_OPTIONS = { timeout_ms: 3_000, checkCount: COUNTED_CHECKS };

@@ -6,12 +6,12 @@ import type { StepInput, StepResult } from '../../../core/engine/runner/protocol
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../engine/page.ts';
+import { addFailedPages } from '../../engine/pages.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { recordRoundIfDecided } from '../../engine/runner/round.ts';
 import { requireOperation } from '../../engine/runner/step-events.ts';
 import { withTestWrite } from '../../engine/test-write.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
-import { addFailedPages } from '../../plan/pages.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { planRepeatedRound } from '../plan-again.ts';
 

@@ -124,7 +124,7 @@ test('a page that needs the writer costs a Skip, and leaves no task', () =>
     await breakPages(story, 'standby', () => (story.app.writerRegion() === STANDBY ? undefined : 500));
     await expectQuestion(story);
 
-    await press(story, 'Skip', 'U0BO');
+    await press(story, 'Skip ...', 'U0BO');
     await story.submit({ account: 'U0BO' });
     await story.wait(1);
     await approveEach(story, 0, 10);
