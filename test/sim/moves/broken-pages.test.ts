@@ -14,8 +14,8 @@ const GROUP = buildShape(['aurora', 'ecs', 'record'], ['aurora', 'ecs', 'record'
 const OBJECTION = `The smoke test front fails only in ${STANDBY}`;
 const TASK = `yourself: the smoke test front failed in ${STANDBY}.`;
 
-const type = ({ world }: Story, line: string) =>
-  new TerminalUser(world, 'arn:aws:iam::111122223333:user/bo').type(line);
+const type = ({ world }: Story, line: string, json = false) =>
+  new TerminalUser(world, 'arn:aws:iam::111122223333:user/bo').type(line, { json });
 
 async function expectQuestion(story: Story, line = 'promote shop'): Promise<void> {
   expect(findPauseReason(await move(story, line))).toContain(OBJECTION);
@@ -175,10 +175,13 @@ describe('a rescue to a broken page', () => {
         expect(text).not.toMatch(/serves users/);
       }
       expect(story.readSlack()).not.toContain(NOTHING_NEEDED_TEXT);
-      expect((await type(story, `report ${id} --markdown`)).out).toMatch(/no: the smoke test front failed.*missed/);
-      expect(JSON.parse((await type(story, 'status shop --json')).out)).toMatchObject({
-        applications: [{ users: { canWrite: 'all' }, says: expect.stringContaining('smoke test front failed') }],
-      });
+      expect(await story.look('report shop')).toContain('the smoke test front failed');
+      expect(JSON.parse((await type(story, `report ${id}`, true)).out).criteria).toContainEqual(
+        expect.objectContaining({ measured: 'no: the smoke test front failed', verdict: 'missed' }),
+      );
+      const statusJson = (await type(story, 'status shop', true)).out;
+      expect(statusJson).toMatch(/"canWrite": ?"all"/);
+      expect(statusJson).toMatch(/"says": ?"[^"]*smoke test front failed/);
 
       await story.look('dismiss shop smoke-test');
       expect(await story.look('status shop')).toContain(`shop serves users from ${STANDBY}`);
