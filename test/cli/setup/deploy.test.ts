@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { SetupContext } from '../../../cli/setup/context.ts';
 import { confirmAndDeploy, offerHomeStacks } from '../../../cli/setup/deploy.ts';
+import { config } from '../../core/fixture.ts';
 import { fakeAws } from '../../lambdas/aws.ts';
 
 vi.mock('../../../cli/doctor/heartbeat.ts', () => ({ hasHeartbeatAlarm: async () => false }));
@@ -46,7 +47,12 @@ test.each([
   writeFileSync(join(folder, 'cdk.json'), '{}');
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
   writeFileSync(join(folder, 'node_modules/.bin/cdk'), `#!/bin/sh\necho "${text}" >&2\nexit 1\n`, { mode: 0o755 });
-  const context = { configFile: join(folder, 'muster.yaml'), flags: { yes: true }, target: { region: 'us-west-2' } };
+  const context = {
+    config: config(),
+    configFile: join(folder, 'muster.yaml'),
+    flags: { yes: true },
+    target: { region: 'us-west-2' },
+  };
   await expect(confirmAndDeploy(context as SetupContext, 'a test', { isFirstDeployment: false })).rejects.toThrow(
     advice,
   );
