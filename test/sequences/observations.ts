@@ -45,7 +45,7 @@ function observeReplica(world: World): DatabaseObserved {
   const instance: RdsInstance = {
     DBInstanceArn: `arn:aws:rds:${STANDBY}:111122223333:db:shop-usw2`,
     DBInstanceStatus: hasMoveBegun(world) ? 'modifying' : 'available',
-    Engine: 'postgres',
+    Engine: world.isMySql ? 'mysql' : 'postgres',
     ReadReplicaSourceDBInstanceIdentifier: `arn:aws:rds:${HOME}:111122223333:db:shop-use1`,
     StatusInfos: [{ StatusType: 'read replication', Status: 'replicating' }],
   };

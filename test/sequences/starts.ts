@@ -53,6 +53,10 @@ const STALLED = { home: 'impaired', isReplicating: false, answer: '5xx' } as con
 export const STARTS: readonly Start[] = [
   ...COMBINED_STARTS,
   { name: 'fence-leaks/5xx', situation: { ...STALLED, ...FENCED, doesFenceLeak: true } },
+  {
+    name: 'mysql-fence-refused/5xx',
+    situation: { home: 'impaired', homeApis: 'refusing', answer: '5xx', isReplica: true, isMySql: true },
+  },
   // The approval comes a second before the loss reaches its limit.
   { name: 'slow-approval/5xx', situation: { ...STALLED, homeApis: 'refusing', approvedAt_s: 120 } },
 ];

@@ -17,6 +17,7 @@ test.each([
   'lost/5xx returns-impaired cut replication-stops returns',
   'fence-refused/busy cut wait approve expire',
   'replica-planned/5xx wait lost returns-impaired expire',
+  'lost/busy wait replication-stops returns-impaired',
   'fence-refused/busy wait crash returns fence-breaks',
 ])('they hold for a longer sequence that once failed: %s', async (sequence) => {
   const [startName, ...eventNames] = sequence.split(' ');

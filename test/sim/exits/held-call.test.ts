@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findStoppedCall } from '../../../core/engine/runner/stopped-call.ts';
+import { getReplicatedUntil } from '../../../core/plan/loss.ts';
 import { failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
 import { buildShape } from '../stories/shape.ts';
@@ -132,9 +133,15 @@ describe('the loss counts until home has stopped writing', () => {
         await story.begin('home-changes-fail');
         await forceIntoErrors(story);
         await story.begin('cut');
+        const cutAt_ms = story.now_ms();
 
         await waitUntil(story, () => getMove(story).rounds.at(-1)?.isRenewal, 6);
         expect(story.readSlack()).toContain('of writes may be lost now');
+
+        // The new request counts the loss from before the cut, too.
+        const { lag, observedAt } = getMove(story).rounds.at(-1)?.facts ?? expect.unreachable();
+        const replicatedUntil = getReplicatedUntil(lag, observedAt);
+        expect(replicatedUntil.known && Date.parse(replicatedUntil.value)).toBeLessThanOrEqual(cutAt_ms);
       },
       { setup: { replica: 'mysql' } },
     );
