@@ -199,7 +199,7 @@ describe('a rescue to a broken page', () => {
       expect(done).toMatch(/Moved and verified: 1\*? \(blog\)/);
       expect(done).toContain(TASK);
       const list = await story.look('status');
-      expect(list).toContain('1 needs attention');
+      expect(list).toContain(`blog serves users from ${STANDBY}`);
       expect(list).toContain('shop passes its health check, but the smoke test front failed');
     }));
 });
