@@ -29,9 +29,15 @@ export const POLICY_TYPES = [
 ] as const;
 
 export function parseDenial(text: string): Denial {
-  const [, action] = /(?:not authorized to perform:?|AWS denied) ([a-z][a-z0-9-]*:[A-Z]\w*)/.exec(text) ?? [];
-  const [, cause = ''] = /(?:explicit deny in an?|because no) ([\w -]+)/.exec(text) ?? [];
-  return { action, policy: POLICY_TYPES.find((type) => cause.toLowerCase().replaceAll(' ', '-').startsWith(type)) };
+  // SNS writes its prefix in capitals.
+  const [, prefix, name] = /(?:not authorized to perform:?|AWS denied) ([A-Za-z][\w-]*):([A-Z]\w*)/.exec(text) ?? [];
+  const [, cause = ''] = /(?:explicit deny in (?:an?|the)|because no) ([\w -]+)/.exec(text) ?? [];
+  const policyWords = cause.toLowerCase().replace('identity policy', 'identity-based').replaceAll(' ', '-');
+
+  return {
+    action: prefix && `${prefix.toLowerCase()}:${name}`,
+    policy: POLICY_TYPES.find((type) => policyWords.startsWith(type)),
+  };
 }
 
 /** Returns, for example, `an AWS call failed: service=RDS operation=DescribeDBClusters code=Throttling`. */
