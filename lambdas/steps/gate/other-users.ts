@@ -59,10 +59,18 @@ export async function isLaterWaveDown({ ledger, operation: { application, reques
   return isAnyDown(members.filter((member) => listEarlierWaveApplications(member).includes(application)));
 }
 
+async function loadApprovedPartnerMoves(context: StepContext): Promise<readonly Operation[]> {
+  const partners = await loadPartners(context, context.operation, () => true);
+  return partners.flatMap(({ move }) => (move && findApprovedRound(move) ? move : []));
+}
+
 async function isPartnerLeaving(context: StepContext): Promise<boolean> {
   if (findSeparation(context.operation)?.isAhead) return true;
 
-  const partners = await loadPartners(context, context.operation, () => true);
-  const approvedMoves = partners.flatMap(({ move }) => (move && findApprovedRound(move) ? move : []));
+  const approvedMoves = await loadApprovedPartnerMoves(context);
   return approvedMoves.some(hasMoveBegun) || isAnyDown(approvedMoves);
 }
+
+/** Returns whether the users of a later wave or of a partner are down, and wait for this move. */
+export const isRescueWaiting = async (context: StepContext): Promise<boolean> =>
+  (await isLaterWaveDown(context)) || isAnyDown(await loadApprovedPartnerMoves(context));

@@ -161,6 +161,24 @@ describe('a rescue to a broken page', () => {
       expect(story.readSlack()).not.toContain(OBJECTION);
     }));
 
+  test('is not held by an earlier wave that works at home', () =>
+    play(GROUP, async (story) => {
+      const blog = story.world.applications[1] ?? expect.unreachable();
+      await breakPages(story, 'standby');
+      await story.begin('blog-fails', {
+        begin: () => {
+          blog.fail(HOME, { status: 500 });
+          return () => blog.fail(HOME, undefined);
+        },
+      });
+      await story.wait(2);
+      await move(story, 'promote all');
+      await story.wait(5);
+
+      expect(story.readSlack()).not.toContain(OBJECTION);
+      expect(story.readUsers(blog)).toEqual([`${STANDBY} ok>${STANDBY}`]);
+    }));
+
   test('names the smoke test in every view, until a person dismisses it', () =>
     play(AURORA, async (story) => {
       await breakPages(story, 'standby');
