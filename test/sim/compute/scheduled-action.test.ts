@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
 
-const ADVICE = 'scheduled action nightly will scale web down, so change it before it runs.';
+const ADVICE = 'scheduled action nightly may scale web down, so change it before it runs.';
 
 test.each([
   ['lowers', 1, ADVICE, 'Nothing else is needed'],
