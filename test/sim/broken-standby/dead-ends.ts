@@ -15,6 +15,17 @@ const setRpo =
     rds.setParameters(STANDBY, 'team-postgresql16', standby ? { 'rds.global_db_rpo': standby } : {});
   };
 
+/** Home makes odd ids. With an increment of 2, the standby makes even ones. */
+const alternateIds =
+  (standbyIncrement: string) =>
+  ({ rds }: Account): void => {
+    rds.setParameters(HOME, 'team-postgresql16', { auto_increment_increment: '2', auto_increment_offset: '1' });
+    rds.setParameters(STANDBY, 'team-postgresql16', {
+      auto_increment_increment: standbyIncrement,
+      auto_increment_offset: '2',
+    });
+  };
+
 const WIKI = [{ RdsResourceId: 'wiki' }];
 const SHOP_AT_HOME = [{ RdsResourceId: 'shop-use1' }];
 /** The tasks of each region use a proxy with these targets. A region without a list has no proxy. */
@@ -78,6 +89,7 @@ const locateHome = (GeoLocation: object): Setup => ({
 export const DEAD_ENDS: readonly Break[] = [
   ['needs-home', 'fail: shop.example.com, and Route 53 takes changes only in us-east-1', { config: BY_RECORD }],
   ['standby-rpo', 'fail: Aurora may pause all commits', setRpo('20', '20')],
+  ['database-settings', 'warn: differs from home in the parameter auto_increment_increment', alternateIds('1')],
   [
     'database-settings',
     'warn: a backup retention of 1 day, and home has 7',
@@ -153,6 +165,7 @@ export const SOUND_SETUPS: readonly [ReadinessCheckId, string, Break[2]][] = [
     { config: inShop(({ traffic }) => ({ traffic: { ...recordTraffic(traffic), routing: 'failover' } })) },
   ],
   ['database-settings', 'an RPO at home alone', setRpo('20')],
+  ['database-settings', 'an offset of ids for each region', alternateIds('2')],
   ['standby-rpo', 'an RPO that is off in the standby', setRpo('20', '-1')],
   ['database-proxies', 'proxies of another database', useProxies(WIKI, WIKI)],
   ['database-proxies', 'a read replica without a proxy', { config: REPLICA, plant: useProxies(SHOP_AT_HOME) }],
