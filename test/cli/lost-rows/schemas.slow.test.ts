@@ -49,6 +49,7 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     expect(statSync(run.file).mode & 0o777).toBe(0o600);
     expect(run.stdout).toContain('public.t  3 missing, 3 same, 1 key-reused, 3 changed-since');
     expect(run.stdout).toContain('only as exact as the base');
+    expect(run.stdout).toContain('Keep both copies until you have the rows back');
     expect(run.stdout.replace(run.file, '') + run.stderr).not.toContain('private');
   });
 
@@ -86,6 +87,48 @@ describe.skipIf(!HAS_POSTGRES)('muster lost-rows', () => {
     );
     expect(JSON.parse(run.stdout)).toEqual({ rows: 2, states: { missing: 1, unchecked: 1 }, skipped: [] });
     expect(run.stderr).toContain('it refers to public.p, which was not compared');
+  });
+
+  test('lost-rows calls no row `missing` that descends from an unchecked row', async () => {
+    const run = await compare({
+      base: `create table orders(id int primary key, buyer text, note text);
+        create table item(id int primary key, parent int references orders);
+        create table parcel(id int primary key, item int references item); insert into orders values (1, 'eve')`,
+      old: `insert into orders values (7, 'ann'); update orders set buyer = 'Eve' where id = 1;
+        insert into item values (1, 1), (2, 7), (3, 7); insert into parcel values (1, 1), (2, 2), (3, 3)`,
+      live: `insert into orders values (7, 'bo'); insert into item values (3, 7); alter table orders drop note`,
+    });
+    expect(run.summary).toEqual([
+      'item 1 insert missing',
+      'item 2 insert unchecked',
+      'item 3 insert same',
+      'orders 1 update unchecked',
+      'orders 7 insert unchecked',
+      'parcel 1 insert missing',
+      'parcel 2 insert unchecked',
+      'parcel 3 insert unchecked',
+    ]);
+    expect(run.stdout).toContain('Unchecked rows in public.item: it refers to lost rows that are unchecked.');
+  });
+
+  test('a row that refers to the new value of an unchecked update is `unchecked`', async () => {
+    const { summary } = await compare({
+      base: `create table u(id int primary key, email text unique, note text); insert into u values (1, 'a');
+        create table c(id int primary key, email text references u(email), u int references u)`,
+      old: `update u set email = 'b'; insert into c values (1, 'b', null), (2, null, 1)`,
+      live: `insert into u values (2, 'b'); alter table u drop note`,
+    });
+    expect(summary).toEqual(['c 1 insert unchecked', 'c 2 insert missing', 'u 1 update unchecked']);
+  });
+
+  test('a row stays `unchecked` down the chain if the first parent’s table was not compared', async () => {
+    const scripts = {
+      base: `create table p(id int primary key); create table c(id int primary key, p int references p);
+        create table g(id int primary key, c int references c)`,
+      old: 'insert into p values (1); insert into c values (1, 1); insert into g values (1, 1)',
+    };
+    const { summary } = await compare(scripts, '--table', 'public.c', '--table', 'public.g');
+    expect(summary).toEqual(['c 1 insert unchecked', 'g 1 insert unchecked']);
   });
 
   test('lost-rows marks rows `unchecked` if production’s schema has changed incompatibly', async () => {
