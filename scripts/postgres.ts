@@ -12,10 +12,10 @@ import { TOOLS } from './tools.ts';
 export const HAS_POSTGRES = TOOLS.path.split(delimiter).some((folder) => existsSync(join(folder, 'initdb')));
 
 const PASSWORD = randomUUID();
-/** PostgreSQL refuses to run as root. */
-const OWNER = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
+/** The user to run as, or undefined if this process is not root. PostgreSQL refuses to run as root. */
+export const UNPRIVILEGED = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
 const getOptions = () => ({
-  ...OWNER,
+  ...UNPRIVILEGED,
   cwd: tmpdir(),
   env: { PATH: TOOLS.path, PGCLIENTENCODING: 'UTF8' },
   maxBuffer: 2 ** 28,
@@ -112,7 +112,7 @@ const removeFolder = (folder: string): void => rmSync(folder, { recursive: true,
 
 function createFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'muster-postgres-'));
-  if (OWNER !== undefined) chownSync(folder, OWNER.uid, OWNER.gid);
+  if (UNPRIVILEGED !== undefined) chownSync(folder, UNPRIVILEGED.uid, UNPRIVILEGED.gid);
   cleanUps.push(() => removeFolder(folder));
   return folder;
 }

@@ -19,17 +19,18 @@ export const PART_RUNS: Readonly<Record<string, PartRun>> = {
     play: async (folder) => (await import('./eks/run.ts')).playEks(folder),
   },
   'lost-rows': {
-    summary: "the installed `muster lost-rows` after a failover under load; its list must equal PostgreSQL's WAL",
+    summary: "the installed `muster lost-rows` must equal PostgreSQL's WAL after a failover; the guide's recovery",
     purpose: 'lost-rows',
     play: async (folder, rows) => (await import('./lost-rows/run.ts')).playLostRows(folder, rows),
   },
   mysql: {
-    summary: 'the installed `muster lost-rows` after a MySQL replica is cut off under load; types, grants and TLS',
+    summary:
+      'the installed `muster lost-rows` after a MySQL replica is cut off under load; types, grants, TLS and the recovery',
     purpose: 'mysql',
     play: async (folder) => (await import('./lost-rows-mysql/run.ts')).playLostRowsOfMysql('mysql', folder),
   },
   mariadb: {
-    summary: 'the same with MariaDB',
+    summary: 'the same with MariaDB, without the recovery',
     purpose: 'mariadb',
     play: async (folder) => (await import('./lost-rows-mysql/run.ts')).playLostRowsOfMysql('mariadb', folder),
   },

@@ -1,8 +1,10 @@
 import type { Flavor } from '../../../scripts/mysql.ts';
 import { openTeam } from '../../cli/team.ts';
+import { checkRecovery } from '../lost-rows/recovery.ts';
 import { narrate } from '../support.ts';
 import { checkAccess } from './access.ts';
 import { checkFailover } from './failover.ts';
+import { loseOrders } from './guide-shop.ts';
 import { checkSchemas } from './schemas.ts';
 import { checkSessions } from './sessions.ts';
 import { checkTypes } from './types.ts';
@@ -16,7 +18,11 @@ export async function playLostRowsOfMysql(flavor: Flavor, folder: string): Promi
     const world = await openWorld(flavor, folder, team.type);
     cleanUps.push(...world.servers.map(({ stop }) => stop));
 
-    for (const check of [checkFailover, checkTypes, checkSchemas, checkAccess, checkSessions]) await check(world);
+    await checkFailover(world);
+    // The guide's commands have the options of MySQL's own programs.
+    if (flavor === 'mysql') await checkRecovery(await loseOrders(world));
+
+    for (const check of [checkTypes, checkSchemas, checkAccess, checkSessions]) await check(world);
     narrate(
       `Types, schemas, grants and certificates give the right results, from the installed archive on Node ${team.node}`,
     );

@@ -77,6 +77,13 @@ const COMPLETE: Cases = {
     states: ['insert missing', 'insert unchecked'],
     says: /refers to `app`.`stock`/,
   },
+  'an unchecked parent': {
+    shared:
+      'create table keyless (id int unique); create table $ (id int primary key, p int, foreign key (p) references keyless (id)); insert keyless values (1)',
+    lost: 'insert keyless values (7); insert $ values (1, 1), (2, 7)',
+    states: ['insert missing', 'insert unchecked'],
+    says: /in an unchecked parent: it refers to lost rows that are unchecked/,
+  },
   'many columns': {
     shared: `create table $ (id int primary key, ${Array.from({ length: 999 }, (_, n) => `c${n} binary(1)`)})`,
     lost: 'insert $ (id) values (1)',

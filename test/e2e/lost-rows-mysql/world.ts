@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Flavor, type Mysql, PASSWORD, startMysql } from '../../../scripts/mysql.ts';
 import type { Team } from '../../cli/team.ts';
+import { createCertificate } from '../lost-rows/certificate.ts';
 import { readList } from '../lost-rows/list.ts';
 import type { Line } from '../lost-rows/truth.ts';
 
@@ -43,7 +43,7 @@ export async function openWorld(flavor: Flavor, folder: string, type: Team['type
     startMysql(flavor, [`--ssl-cert=${certificate}.pem`, `--ssl-key=${certificate}.key`, ...options]);
   const servers = await Promise.all([
     start(own, ...LOG_OPTIONS, '--default-time-zone=+05:30'),
-    start(own, '--sql-mode=ANSI,PAD_CHAR_TO_FULL_LENGTH,NO_BACKSLASH_ESCAPES'),
+    start(own, '--sql-mode=ANSI,PAD_CHAR_TO_FULL_LENGTH,NO_BACKSLASH_ESCAPES', '--default-time-zone=+09:00'),
     start(other, ...LOG_OPTIONS, '--default-time-zone=-08:00', '--sql-mode=TRADITIONAL'),
   ]);
   await servers[1].query('set global sql_select_limit = 1');
@@ -71,13 +71,6 @@ export async function openWorld(flavor: Flavor, folder: string, type: Team['type
       return { status, said, rows: existsSync(OUT) ? readList(OUT) : undefined };
     },
   };
-}
-
-function createCertificate(folder: string, host: string): string {
-  const file = join(folder, host);
-  const request = `req -x509 -newkey rsa:2048 -nodes -subj /CN=${host}`.split(' ');
-  execFileSync('openssl', [...request, '-keyout', `${file}.key`, '-out', `${file}.pem`], { stdio: 'pipe' });
-  return file;
 }
 
 export function assertResult({ status, said }: Result, expected: number, pattern: RegExp): void {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { startLink } from '../../../scripts/link.ts';
 import { type Postgres, prepareRestore, startCopy, startPostgres } from '../../../scripts/postgres.ts';
 import { narrate, waitFor } from '../support.ts';
+import { GUIDE_SHOP } from './guide-shop.ts';
 import { formatShop, LATER_WRITES, LOST_WRITES, SCHEMA } from './shop.ts';
 import { computeTruth, type Line } from './truth.ts';
 import { readChanges, startDecoding } from './wal.ts';
@@ -33,6 +34,7 @@ export async function failOver(orders: number, cleanUps: (() => unknown)[]): Pro
   };
   const old = stopLater(await startPostgres(['wal_level = logical', "wal_keep_size = '1GB'"]));
   await old.query(formatShop(orders));
+  await old.query(GUIDE_SHOP);
   await startDecoding(old);
   const link = stopLater(await startLink(old.getUrl()));
   const folder = await old.backUp();
