@@ -126,3 +126,37 @@ describe('the warnings in the request to approve a fallback', () => {
     expect(ask('healthy', { warnings: [], writesAcross: null }).warnings).toEqual([]);
   });
 });
+
+describe('the advice to cancel a stuck move', () => {
+  const escalate = (method: 'switchover' | 'failover', events: readonly (typeof called)[], hasFallback = true) => {
+    const act = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
+    const from = planned(method === 'switchover' ? 'healthy' : 'lost');
+    const plan = { ...from.plan, database: { ...from.plan.database, ...(!hasFallback && { fallback: null }) } };
+    const context = contextOf(STEP, 701, { events: [act, ...events], from: { ...from, plan: plan as MovePlan } });
+    return escalateIfStuck(context, context.state?.acts[0], 'it moves');
+  };
+  const moving = observed('moving', 110);
+
+  test.each([
+    ['ask', true],
+    ['pause', false],
+  ] as const)('is in the first sentence for a switchover, and is called unconfirmed: %s', (decision, hasFallback) => {
+    expect(escalate('switchover', [moving], hasFallback)).toMatchObject({
+      do: decision,
+      why: expect.stringMatching(/^[^.;:]*may be able to cancel it in RDS.*unconfirmed.*"Cancel a switchover"$/),
+    });
+  });
+
+  test.each([
+    ['a failover', 'failover', [moving]],
+    ['a switchover that RDS does not show', 'switchover', []],
+    ['a switchover that is being cancelled', 'switchover', [moving, observed('cancelling', 650)]],
+    [
+      'a switchover from a lost region',
+      'switchover',
+      [moving, timed({ type: 'home-observed', by: BY, data: { verdict: 'lost', says: 'no answer' } }, 200)],
+    ],
+  ] as const)('is left out for %s', (_, method, events) => {
+    expect(escalate(method, events)?.why).toMatch(/stuck for 10 minutes \(it moves\)(?!.*ancel)/);
+  });
+});
