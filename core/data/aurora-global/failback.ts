@@ -24,7 +24,7 @@ export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result
       ...(homeState.state === 'stale'
         ? [`Unreplicated writes in ${app.home} survive only in a snapshot. Muster does not merge them.`]
         : []),
-      ...(homeState.state !== 'home-writes' && facts.database?.known === true && isStandalone(facts.database.value)
+      ...(homeState.state !== 'home-writes' && hasLeftGlobalEndpoint(app, facts)
         ? [
             'The application must use the global writer endpoint before the switchover. It writes to the standby cluster’s own endpoint now, and users could not write until they are moved home.',
           ]
@@ -35,6 +35,10 @@ export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result
     loss_s: homeState.state === 'home-writes' ? unknown('the writer was moved home before this failback') : known(0),
   });
 }
+
+/** Returns whether a detach has forced an application that uses the global writer endpoint onto another one. */
+const hasLeftGlobalEndpoint = (app: AuroraApp, { database }: FailbackFacts): boolean =>
+  app.database.writesThrough === 'global' && database?.known === true && isStandalone(database.value);
 
 function planForHomeState(
   app: AuroraApp,

@@ -105,7 +105,7 @@ describe('the plan of a failback', () => {
     expect(plannedHome(gone).plan.database).toMatchObject({ targetArn: HOME_CLUSTER, rebuild: { stale: null } });
     expect(plannedHome(stale).plan.database).toMatchObject({ rebuild: { stale: { id: 'cluster-OLD' } } });
   });
-  test('a failback after a detach says that the application must use the global writer endpoint', () => {
+  test('after a detach, only an application that uses the global writer endpoint is told to return to it', () => {
     const alone = known({
       arn: STANDBY_CLUSTER,
       status: 'available',
@@ -114,8 +114,11 @@ describe('the plan of a failback', () => {
     });
     const detached = { ...gone, database: known(moved({ members: [], standbyCluster: alone })) };
     const says = /must use the global writer endpoint before the switchover/;
-    expect(plannedHome(detached).facts.notices.join()).toMatch(says);
-    expect(plannedHome().facts.notices.join()).not.toMatch(says);
+    const writingThrough = (writesThrough: 'cluster' | 'global') =>
+      ({ ...shop(), database: { ...shop().database, writesThrough } }) as ApplicationConfig;
+    expect(plannedHome(detached, writingThrough('global')).facts.notices.join()).toMatch(says);
+    expect(plannedHome(detached, writingThrough('cluster')).facts.notices.join()).not.toMatch(says);
+    expect(plannedHome({}, writingThrough('global')).facts.notices.join()).not.toMatch(says);
   });
 
   const full = shop().services.map(({ name, active }) =>
