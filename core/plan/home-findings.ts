@@ -49,7 +49,7 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
 function formatProblem({ check, what, fix }: HomeFinding & { readonly state: 'found' }): string {
   const sentence = what.replace(/^(?=(?:a|the|there|home’s) )./, (letter) => letter.toUpperCase());
   const [, advice, command] = /^(.*?: |)((?:aws|\(export) [^`]*)$/.exec(fix) ?? [];
-  // A dialog shows only the first sentence, and must not invite a full deployment to a fenced home.
+  // A request shows only the first sentence, and must not invite a full deployment to a fenced home.
   return `${sentence}${check === 'images' ? ', so' : '. Fix:'} ${command === undefined ? `${fix}.` : `${advice}\`${command}\``}`;
 }
 

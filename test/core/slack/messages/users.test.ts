@@ -104,7 +104,7 @@ test('without a database, the plan names the traffic switch as the point of no r
   const { plan } = approved('proposed').operation();
   const stateless = { ...plan, database: { method: 'none' } } as Parameters<typeof formatPlannedNoReturn>[0];
   expect(formatPlannedNoReturn(stateless)).toMatch(/^once users begin to move to us-west-2, it cannot be aborted/);
-  expect(formatNoAbortNotice(stateless)).toBe(
+  expect(formatNoAbortNotice(stateless, undefined)).toBe(
     '*You cannot abort* once users begin to move to us-west-2. You can move back.',
   );
 });
