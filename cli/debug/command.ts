@@ -12,7 +12,7 @@ import { serializeListedWords } from './words.ts';
 
 const USAGE = `usage: muster debug [OPERATION...] [--since DATE] [--out FILE] [--force] [--region REGION] [--config FILE]
 
-  Writes one file that you can attach to a public issue. It holds only numbers and words from fixed lists, and no name,
+  Writes one file that you can attach to a public issue. It contains only numbers and words from fixed lists, and no name,
   account or address. The command only reads, and uploads nothing. If a part cannot be read, the file says why.
   It needs doctor's permissions, dynamodb:Query on the ledger, and logs:FilterLogEvents on the functions' logs.
 

@@ -3,7 +3,7 @@ import type { Side } from '../../core/base/side.ts';
 import type { Trouble } from './stage.ts';
 
 /** Returns whether the team tests a quick page beside its health endpoint, as the manual asks. */
-export function hasTestedPage({ drill, verify }: ApplicationConfig): boolean {
+function hasTestedPage({ drill, verify }: ApplicationConfig): boolean {
   const health = new URL(verify.healthUrl);
   return (drill?.smokeTests ?? []).some((test) => {
     const url = test.kind === 'http' && test.within_ms <= 5_000 ? new URL(test.url) : undefined;

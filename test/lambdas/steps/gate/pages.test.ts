@@ -2,12 +2,15 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { listPageObjections } from '../../../../lambdas/steps/gate/pages.ts';
-import { planned, shop } from '../../../core/fixture.ts';
+import { later, planned, shop } from '../../../core/fixture.ts';
+import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
 import { connect, net } from '../../web.ts';
 import { contextOf, ended } from '../fixture.ts';
 
 const [HOME_IP, STANDBY_IP] = ['192.0.2.1', '192.0.2.2'];
 const OBJECTION = ['The smoke test cart fails only in us-west-2 (Skip if it needs the writer)'];
+
+const DEPENDENCIES = { environment: ENVIRONMENT, ledger: memoryLedger({ now: () => later(100) }) };
 
 const buildPage = (name: string, keys = {}) =>
   ({ kind: 'http', name, url: `https://shop.example.com/${name}`, status: 200, within_ms: 5_000, ...keys }) as const;
@@ -25,7 +28,7 @@ function answerWith(atHome: number, inStandby: number): void {
 function listObjections(app = buildApp(), change: (move: Operation) => Operation = (move) => move, isScaledOut = true) {
   const events = isScaledOut ? [ended('scale-out', 90)] : [];
   const context = contextOf('preflight', 100, { app, events, from: planned('healthy', { app }) });
-  return listPageObjections({ ...context, operation: change(context.operation) });
+  return listPageObjections({ ...context, ...DEPENDENCIES, operation: change(context.operation) });
 }
 
 beforeEach(() => {
@@ -82,13 +85,15 @@ test.each([
   ['shows a maintenance page, and has no drill.host', LISTENER],
 ])('no page is sent if the team %s', async (_, keys) => {
   const context = contextOf('preflight', 100, { from: planned('healthy'), events: [ended('scale-out', 90)] });
-  expect([await listPageObjections({ ...context, app: buildApp(undefined, keys) }), net.sent]).toEqual([[], []]);
+  expect([await listPageObjections({ ...context, ...DEPENDENCIES, app: buildApp(undefined, keys) }), net.sent]).toEqual(
+    [[], []],
+  );
 });
 
 test('behind a maintenance page, the standby is asked under drill.host', async () => {
   const context = contextOf('preflight', 100, { from: planned('healthy'), events: [ended('scale-out', 90)] });
   const app = buildApp(undefined, LISTENER, 'ready.example.com');
-  expect(await listPageObjections({ ...context, app })).toEqual(OBJECTION);
+  expect(await listPageObjections({ ...context, ...DEPENDENCIES, app })).toEqual(OBJECTION);
   expect(net.sent.map(({ servername }) => servername)).toEqual([
     'ready.example.com',
     'ready.example.com',
