@@ -73,7 +73,7 @@ export async function loseOrders(world: World): Promise<LostShop> {
   };
 }
 
-/** Copies the client programs and their libraries, because the tools may be in root's home, which no other user reads. */
+/** Copies the client programs and their libraries, because other users cannot read the tools in root's home. */
 function copyPrograms(home: string): void {
   const programs = ['mysql', 'mysqldump'].map((name) => join(dirname(PROGRAMS.mysql.client), name));
   const libraries = execFileSync('ldd', programs, { encoding: 'utf8' })

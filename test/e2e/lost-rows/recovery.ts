@@ -105,7 +105,7 @@ async function assertStates(shop: LostShop, chosen: string): Promise<void> {
 async function checkFailedLoad(shop: LostShop, engineer: Terminal): Promise<void> {
   await engineer.exportOrders('812, 813');
   engineer.edit('orders', (text) => text.replace(/^(.*VALUES \()?813\b.*\n/m, ''));
-  await assert.rejects(engineer.load(), ({ stderr }) => /foreign key constraint/.test(stderr));
+  await assert.rejects(engineer.load(), { stderr: /foreign key constraint/ });
   assert.equal(await shop.queryAsApp('select count(*) from orders where id > 811'), '0');
 }
 
@@ -121,7 +121,7 @@ async function checkKeptIds(shop: LostShop, engineer: Terminal): Promise<void> {
 async function checkNewId(shop: LostShop, engineer: Terminal): Promise<void> {
   const rival = await shop.readOrder('live', 811);
   await engineer.exportOrders('811');
-  await assert.rejects(engineer.load(), ({ stderr }) => /duplicate (key|entry)/i.test(stderr));
+  await assert.rejects(engineer.load(), { stderr: /duplicate (key|entry)/i });
 
   for (const [table, change] of Object.entries(await shop.planNewIds())) engineer.edit(table, change);
   await engineer.load();
