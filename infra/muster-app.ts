@@ -97,7 +97,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
       new HomeStack(app, `Home-${home}`, {
         stackName: `${deployment.prefix}-home`,
         description:
-          'Muster: keeps the runbooks in the home region, rings if Muster is silent, and forwards events of Aurora to the standby. Optional',
+          'Muster: keeps the runbooks in the home region, rings if Muster is silent, and forwards events of Aurora to the standby',
         env: { ...env, region: home },
         deployment: musterAccountDeployment,
         home,
