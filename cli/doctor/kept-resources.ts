@@ -44,7 +44,7 @@ export async function checkKeptResources(
   ]);
 }
 
-/** Like `checkKeptResources`, for the optional stack in a home region. */
+/** Like `checkKeptResources`, for the stack in a home region. */
 export const checkKeptHomeResources = (
   account: string,
   prefix: string,

@@ -62,7 +62,7 @@ export async function loseOrders(world: World): Promise<LostShop> {
         select weight, hex(flags) from items where order_id = ${id} order by id`),
     queryAsApp,
     planNewIds: async () => ({
-      orders: (text) => `${text.replace('(811,', '(NULL,')}set @id = last_insert_id();\n`,
+      orders: (text) => `${text.replace('(811,', '(NULL,')}set @id = last_insert_id(); select @id;\n`,
       items: (text) => text.replace(/\(240[12],811,/g, '(NULL,@id,'),
     }),
     async compare() {
