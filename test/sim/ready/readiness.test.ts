@@ -73,7 +73,11 @@ test('one readiness run reports both a failure and a warning', IN_CORE, async ()
   stage.world.services.caches.seedCache('us-east-1', 'pages');
   nameCache(stage.world, 'home', 'pages');
   await look();
-  expect(found().map(({ verdict, checks }) => `${verdict} ${checks}`)).toEqual(['fail kms-keys', 'warn caches']);
+  expect(found().map(({ verdict, checks }) => `${verdict} ${checks}`)).toEqual([
+    'fail kms-keys',
+    'warn caches',
+    'warn service-settings',
+  ]);
 });
 
 test('readiness keeps its earlier findings while home is lost', IN_CORE, async () => {
