@@ -35,6 +35,7 @@ const COMMAND_LINES = [
   'adopt-record shop',
   `discover --home ${HOME} --standby ${STANDBY} --out never-written.yaml`,
   'audit --config muster.yaml',
+  'debug --force --out dist/sign-in-debug.json',
 ];
 
 // STS denies the role, so that each command ends at its sign-in.
