@@ -63,6 +63,23 @@ test('people approve again if workers have run, because a replica’s lag proves
   expect(broken).toEqual([]);
 });
 
+test('if the call still fails after a new approval, people are offered Abort for a home that has come back', async () => {
+  const broken = await tellStory(buildShape(['replica', 'ecs', 'record', 'worker']), async (story) => {
+    await loseHome(story);
+    await promoteInto(story, failMoveCalls('500'));
+    await story.wait(0.5);
+    story.setHomeServes(true);
+    await waitUntil(story, () => getMove(story).rounds.at(-1)?.isRenewal, 8);
+    await approve(story);
+    expect(getMove(story).facts.verdict).toBe('impaired');
+
+    const findPause = () => getMove(story).steps.get('promote-database')?.pause;
+    await waitUntil(story, findPause, 6);
+    expect(findPause()?.why).toContain('may serve users after Abort');
+  });
+  expect(broken).toEqual([]);
+});
+
 test('people approve again if replication stops while home cannot be fenced', async () => {
   const broken = await tellStory(REPLICA, async (story) => {
     await breakHome(story);
