@@ -28,7 +28,7 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
 // The example has no Auto Scaling group (checks.ec2.test.ts), no steps of its own (checks/own-steps.test.ts), is not armed,
 // and serves from home. It has no driver (checks.drivers.test.ts), and no deployed Muster (test/sim/access/own-means.test.ts).
 // A failed read never makes `execution-roles` unknown (execution-roles.test.ts), or the two checks of requests/.
-// Nor does it make `service-settings` unknown (containers/service-settings.test.ts).
+// Nor does it make `service-settings` unknown (checks.service-settings.test.ts).
 // `standby-write` reads nothing from AWS (test/sim/stories/standby-write.test.ts).
 describe.each(
   READINESS_CHECK_IDS.filter(

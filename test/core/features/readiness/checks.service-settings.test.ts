@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { type CheckContext, hasPassed, ReadError, type ReadRequest } from '../../../../../core/checks/check.ts';
-import { EMPTY_READINESS } from '../../../../../core/engine/readiness.ts';
-import { serviceSettingsCheck } from '../../../../../core/features/readiness/containers/service-settings.ts';
-import { applyCheckResults } from '../../../../../core/features/readiness/ready.ts';
-import { shop } from '../../../fixture.ts';
-import { HEALTHY } from '../healthy.ts';
-import { type Answers, answering, inStandby, NOW } from '../world.ts';
+import { type CheckContext, hasPassed, ReadError, type ReadRequest } from '../../../../core/checks/check.ts';
+import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
+import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
+import { shop } from '../../fixture.ts';
+import { HEALTHY } from './healthy.ts';
+import { type Answers, answering, inStandby, NOW } from './world.ts';
 
 const ID = 'service-settings';
 const APP = { ...shop(), services: shop().services.slice(0, 1) };
@@ -18,7 +18,7 @@ const HOURLY: Partial<CheckContext> = {
 };
 
 const compare = (answers: Answers, context: Partial<CheckContext> = {}) =>
-  serviceSettingsCheck.run({
+  getReadinessCheck(ID).run({
     appName: 'shop',
     app: APP,
     fleet: { shop: APP },
