@@ -16,7 +16,7 @@ export type Answer = 'ok' | '5xx' | 'busy' | 'denied' | 'effect' | 'late-effect'
 export interface World {
   readonly config: Config;
   readonly isReplica: boolean;
-  /** A MySQL replica reports no lag while it cannot reach its source. */
+  /** A MySQL replica reports whole seconds, and no lag while it cannot reach its source. */
   readonly isMySql?: true;
   /** False if DNS has moved the users by itself. */
   readonly doUsersStayHome: boolean;
@@ -128,7 +128,8 @@ export function advanceWorld(world: World): void {
   const isPublishing = world.metric !== 'stopped' && (isReplicating || world.isReplica);
   if (!isPublishing || world.tick % TICKS_PER_MINUTE !== 0) return;
 
-  const lag_s = world.isMySql && world.home === 'lost' ? 0 : world.now_s - world.replicatedUntil_s + 0.2;
-  const point = { at_s: world.now_s, lag_s };
+  const lag_s = world.now_s - world.replicatedUntil_s + 0.2;
+  const mySqlLag_s = world.home === 'lost' ? 0 : Math.floor(lag_s);
+  const point = { at_s: world.now_s, lag_s: world.isMySql ? mySqlLag_s : lag_s };
   world.lagPoints = [point, ...world.lagPoints.slice(0, 30)];
 }
