@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { getMove, typeInTerminal, waitForOutcome } from '../exits/failing-call.ts';
 import { buildShape } from '../stories/shape.ts';
 import type { Story } from '../stories/story.ts';
-import { playWithinRules } from '../stories/within-rules.ts';
+import { playWithinRules } from '../within-rules.ts';
 
 const DEE = { account: 'U0DEE' };
 const REFUSAL = 'only an approver of its application';

@@ -89,9 +89,9 @@ test('every readiness check has a test case with a broken standby', () => {
     new Set([
       ...BREAKS.map(([id]) => id),
       ...MEANS_CHECK_IDS,
-      // The test write needs them too: test/sim/stories/standby-write.test.ts.
+      // The test write needs them too: test/sim/ready/standby-write.test.ts.
       'standby-write',
-      // test/sim/stories/global-tables.test.ts follows this warning to the approvers.
+      // test/sim/data/global-tables.test.ts follows this warning to the approvers.
       'stream-workers',
       // test/sim/data/restored-database.test.ts follows this failure through every view.
       'home-database',

@@ -3,7 +3,7 @@ import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
-import { playWithinRules } from '../stories/within-rules.ts';
+import { playWithinRules } from '../within-rules.ts';
 
 async function scale(story: Story, name: string, side: 'home' | 'standby', count: number): Promise<void> {
   const { app } = story;

@@ -3,7 +3,7 @@ import { startServices } from '../../../sandbox/explorer/move-by-hand.ts';
 import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape } from '../stories/shape.ts';
-import { playWithinRules } from '../stories/within-rules.ts';
+import { playWithinRules } from '../within-rules.ts';
 
 test.each([
   [6, 'have started it since', true],

@@ -8,7 +8,7 @@ import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts
 import { approve } from '../exits/steps.ts';
 import { buildShape } from '../stories/shape.ts';
 import type { Story } from '../stories/story.ts';
-import { playWithinRules } from '../stories/within-rules.ts';
+import { playWithinRules } from '../within-rules.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
 

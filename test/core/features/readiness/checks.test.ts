@@ -29,7 +29,7 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
 // and serves from home. It has no driver (checks.drivers.test.ts), and no deployed Muster (test/sim/access/own-means.test.ts).
 // A failed read never makes `execution-roles` unknown (execution-roles.test.ts), or the two checks of requests/.
 // Nor does it make `service-settings` unknown (checks.service-settings.test.ts).
-// `standby-write` reads nothing from AWS (test/sim/stories/standby-write.test.ts).
+// `standby-write` reads nothing from AWS (test/sim/ready/standby-write.test.ts).
 describe.each(
   READINESS_CHECK_IDS.filter(
     (id) =>
@@ -101,7 +101,7 @@ test('every AWS action that readiness may call is used by a check', async () => 
     READINESS_CHECK_IDS.filter((id) => ![...NAMED_PART_CHECK_IDS, ...MEANS_CHECK_IDS].includes(id)).map(asked),
   );
   // The example has no Auto Scaling group (checks.ec2.test.ts). Its quota was raised once, and it moves by a flag (checks.verdicts.test.ts).
-  // It names no listener (test/sim/stories/controllers.test.ts).
+  // It names no listener (test/sim/moves/controllers.test.ts).
   // test/sim/broken-standby/protections.test.ts lists the protections.
   const others = READINESS_READ_ACTIONS.filter(
     (action) =>

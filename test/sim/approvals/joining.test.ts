@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { confirms } from '../../../sandbox/rehearsal/seen.ts';
+import { buildShape } from '../stories/shape.ts';
+import { type Story, tellStory } from '../stories/story.ts';
+import { eventsOf } from '../world.ts';
+
+const BO = { account: 'U0BO' };
+
+/** Ana requests, and Bo comes by the Home tab and by the same command. Only his confirmation is a vote. */
+async function expectJoin(story: Story, line: string): Promise<void> {
+  const { world } = story;
+  const bo = world.person(BO.account);
+  await story.ask(line);
+  const id = story.findOpenOperation()?.id ?? '';
+  const countVotes = (): number => eventsOf(world, world.streams.vote(id)).length;
+  await bo.openHome();
+  await bo.click('Approve ...', { isOnHomeTab: true, timeout_s: 15 });
+  await bo.waitForModal(confirms('approve'), { timeout_s: 15 });
+  expect(await story.look('plan shop', BO)).not.toContain('already running');
+  expect(await story.look(line, BO)).toContain('ana has requested this');
+  expect(countVotes()).toBe(0);
+  await story.ask(line, BO);
+  expect(countVotes()).toBe(1);
+  await story.people.attend('approve', 90);
+  expect(world.operation(id)?.ended?.outcome).toBe('succeeded');
+}
+
+test('a second approver can approve a take-out or put-back by typing the same command', async () => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
+    await expectJoin(story, 'take-out shop us-west-2');
+    await expectJoin(story, 'put-back shop');
+  });
+  expect(broken).toEqual([]);
+});
+
+test.each(['unfence', 'reprotect'])(
+  'a second approver can approve a pending %s by typing the same command',
+  async (kind) => {
+    const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
+      for (const command of ['promote', kind]) await expectJoin(story, `${command} shop`);
+    });
+    expect(broken).toEqual([]);
+  },
+);
+
+test('the promote button of an outdated Home tab opens the pending request’s confirmation', async () => {
+  const broken = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
+    const bo = story.world.person(BO.account);
+    story.world.lose('us-east-2');
+    await story.wait(3);
+    await bo.openHome();
+    await story.ask('promote shop');
+    await bo.click('Open promote ...', { isOnHomeTab: true, timeout_s: 15 });
+    const dialog = await bo.waitForModal(confirms('approve'), { timeout_s: 15 });
+    expect(bo.read(dialog)).toContain('ana has requested this move. Your approval starts it.');
+  });
+  expect(broken).toEqual([]);
+});
