@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import type { Target } from '../../sandbox/explorer/draw.ts';
+import type { Target } from '../../sandbox/explorer/draw/draw.ts';
 import { type LoadScenario, playRun, type RunResult } from '../../sandbox/explorer/play.ts';
 import type { Run } from '../../sandbox/explorer/run.ts';
 import { loadScenarioDeployment } from '../artifacts.ts';

@@ -1,10 +1,10 @@
 import { constants } from 'node:os';
-import { computeAvoided, formatAvoided } from '../../sandbox/explorer/avoided.ts';
 import type { RunResult } from '../../sandbox/explorer/play.ts';
 import { EXCUSE_NAMES } from '../../sandbox/explorer/rules/harm.ts';
 import type { Failure } from '../../sandbox/explorer/rules/judge.ts';
 import { compactRun, type Run } from '../../sandbox/explorer/run.ts';
 import { shrinkRun } from '../../sandbox/explorer/shrink.ts';
+import { computeAvoided, formatAvoided } from '../../sandbox/explorer/truth/avoided.ts';
 import { createProgressLine, formatSearchProgress, type ProgressLine } from '../progress-line.ts';
 import { distributeToPlayers, type RunPlayer } from './explore-pool.ts';
 

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { detectEncoding } from '../../core/base/config/decode.ts';
 import { findNearestWord } from '../../core/base/nearest.ts';
-import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../../sandbox/explorer/draw.ts';
+import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../../sandbox/explorer/draw/draw.ts';
 import { playRun } from '../../sandbox/explorer/play.ts';
 import { RULES } from '../../sandbox/explorer/rules/judge.ts';
 import { compactRun, parseRun, type Run } from '../../sandbox/explorer/run.ts';

@@ -3,7 +3,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepRules } from '../../core/engine/runner/steps.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
-import { readTruth } from '../explorer/truth.ts';
+import { readTruth } from '../explorer/truth/truth.ts';
 import { attendOwnPauses } from '../rehearsal/own-pauses.ts';
 import { START_MS, WARM_UP_MS } from '../rehearsal/rehearse.ts';
 import type { Script } from '../rehearsal/scenario.ts';

@@ -3,10 +3,10 @@ import type { Side } from '../../core/base/side.ts';
 import type { Pause } from '../../core/engine/folds/pauses.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { Message } from '../../simulator/slack/model.ts';
-import { sumLost_min } from '../explorer/avoided.ts';
 import type { Played } from '../explorer/play.ts';
 import { PLAIN_ACT, PLAIN_TROUBLE, type Run } from '../explorer/run.ts';
 import type { Stage } from '../explorer/stage.ts';
+import { sumLost_min } from '../explorer/truth/avoided.ts';
 import { isTouched, OUTAGE_MINUTES, type PastOutage } from '../world/past-outages.ts';
 
 export const REACT_MINUTES = 5;

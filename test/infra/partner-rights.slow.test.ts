@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { STORES } from '../../sandbox/explorer/setting-values.ts';
+import { STORES } from '../../sandbox/explorer/settings/setting-values.ts';
 import { list } from '../../simulator/aws/policy-evaluator.ts';
 import { buildTwoDatabases, buildTwoUsers, changeApp, playPartners, STANDBY, USER } from '../sim/partners/partners.ts';
 import type { Story } from '../sim/stories/story.ts';

@@ -35,7 +35,7 @@ export const HEAVY_UNIT_FILES: readonly string[] = [
   'test/lambdas/slack/notify/publish.test.ts',
   'test/lambdas/slack/receiver/verify.test.ts',
   'test/lambdas/steps/blockers.test.ts',
-  'test/sandbox/explorer/draw.test.ts',
+  'test/sandbox/explorer/draw/draw.test.ts',
   'test/sandbox/rehearsal/invariants/ledger.test.ts',
   'test/sandbox/rehearsal/invariants/moves.test.ts',
   'test/sandbox/rehearsal/invariants/secret.test.ts',

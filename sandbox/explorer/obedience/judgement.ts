@@ -3,9 +3,9 @@ import { findPauseDecision } from '../../../core/engine/approvals/pause-decision
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
-import { computeLostShares, readKeptWrites } from '../lost-writes.ts';
-import { reconsiderSkip } from '../objections.ts';
+import { reconsiderSkip } from '../people/objections.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
+import { computeLostShares, readKeptWrites } from '../truth/lost-writes.ts';
 import type { Advice } from './advice.ts';
 
 /** People read a pause for so long before they answer it. */

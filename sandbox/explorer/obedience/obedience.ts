@@ -1,10 +1,10 @@
 import type { Message } from '../../../simulator/slack/model.ts';
 import { shownBy } from '../../rehearsal/seen.ts';
 import { typeCopyCommands } from '../../world/typed-aws.ts';
-import { replaceRecordsByHand } from '../route53-stalls.ts';
+import { replaceRecordsByHand } from '../faults/route53-stalls.ts';
+import { typeForwardingCommand } from '../faults/write-forwarding.ts';
+import type { Team } from '../people/team.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
-import type { Team } from '../team.ts';
-import { typeForwardingCommand } from '../write-forwarding.ts';
 import { type Advice, isDecision, isSameAdvice, readAdvice, readHomeAdvice, readText } from './advice.ts';
 import { findNeedlessMove, findOpenPause, isHealthy, shouldFollow } from './judgement.ts';
 import { performAdvice } from './perform.ts';

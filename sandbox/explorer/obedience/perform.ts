@@ -1,9 +1,9 @@
 import { getRefusalTemplate, type RefusalCode } from '../../../core/base/refusals.ts';
 import type { Message, View } from '../../../simulator/slack/model.ts';
 import { confirms, isChecking, isLoaded, refusalIn } from '../../rehearsal/seen.ts';
-import { findReasonToStay } from '../objections.ts';
+import { findReasonToStay } from '../people/objections.ts';
+import type { Team } from '../people/team.ts';
 import type { Stage } from '../stage.ts';
-import type { Team } from '../team.ts';
 import { type Advice, type Attempt, isDecision, readText } from './advice.ts';
 
 /** The refusals of commands that open no dialog. Such an answer has no code, so it is recognised by its template. */

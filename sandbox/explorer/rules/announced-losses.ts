@@ -1,6 +1,6 @@
 import { listUserObservations } from '../../../core/engine/users.ts';
 import { MINUTE_MS, movesUsers } from '../stage.ts';
-import { isWritingAstray } from '../truth.ts';
+import { isWritingAstray } from '../truth/truth.ts';
 import { requestedAt_ms, type Scene, type Span } from './rule.ts';
 
 /** Muster needs so long to observe a loss and announce it. */

@@ -2,10 +2,10 @@ import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { listFurtherEntrances } from '../../../core/base/config/entrances.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getTrafficKind } from '../../world/kinds/traffic.ts';
-import { FURTHER_ENTRANCE_FAULTS } from '../entrance-faults.ts';
-import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
+import { FURTHER_ENTRANCE_FAULTS } from '../faults/entrance-faults.ts';
+import { STEPS_THAT_ADMIT_USERS } from '../people/objections.ts';
 import { movesUsers } from '../stage.ts';
-import type { EntranceTruth } from '../truth.ts';
+import type { EntranceTruth } from '../truth/truth.ts';
 import { hasSkipped, type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 
 /** Route 53's checkers, its name servers and the resolvers' caches together need less. */

@@ -1,7 +1,7 @@
 import { mayMove } from '../../../core/base/mode.ts';
 import type { RefusalCode } from '../../../core/base/refusals.ts';
 import { SIDES } from '../../../core/base/side.ts';
-import { isExcusedByMute } from '../mutes.ts';
+import { isExcusedByMute } from '../changes/mutes.ts';
 import { type Attempt, isDecision, isSameAdvice } from '../obedience/advice.ts';
 import { isHealthy } from '../obedience/judgement.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';

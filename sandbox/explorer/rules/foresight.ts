@@ -1,8 +1,8 @@
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { findIdleWriteObstacle, hasIdleWriteCheck } from '../../../core/plan/idle-write.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';
-import { DELETIONS } from '../deletions.ts';
-import { STANDBY_CANNOT_WRITE } from '../failing-writes.ts';
+import { DELETIONS } from '../changes/deletions.ts';
+import { STANDBY_CANNOT_WRITE } from '../faults/failing-writes.ts';
 import { movesUsers } from '../stage.ts';
 import type { Rule } from './rule.ts';
 

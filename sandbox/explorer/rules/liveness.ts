@@ -6,13 +6,13 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { needsRoute53 } from '../../world/kinds/traffic.ts';
 import { getNormalCapacity } from '../../world/seed-services.ts';
-import { doOnlyWritesFail } from '../failing-writes.ts';
-import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
-import { hampersCopies } from '../settings.ts';
+import { doOnlyWritesFail } from '../faults/failing-writes.ts';
+import { lacksWriteForwarding } from '../faults/write-forwarding.ts';
+import { STEPS_THAT_ADMIT_USERS } from '../people/objections.ts';
+import { hampersCopies } from '../settings/settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
-import { countRunning, isWritingAstray } from '../truth.ts';
-import { lacksWriteForwarding } from '../write-forwarding.ts';
+import { countRunning, isWritingAstray } from '../truth/truth.ts';
 import {
   hasSkipped,
   isApprovedMove,

@@ -1,7 +1,7 @@
 import type { Operation } from '../../../core/engine/operation.ts';
-import { BROKEN_PAGES } from '../broken-pages.ts';
+import { BROKEN_PAGES } from '../faults/broken-pages.ts';
 import { movesUsers } from '../stage.ts';
-import type { Truth } from '../truth.ts';
+import type { Truth } from '../truth/truth.ts';
 import { hasSkipped, plannedAt_ms, type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 
 /** Returns the samples from just before one time until just after another. */

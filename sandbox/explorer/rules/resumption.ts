@@ -1,10 +1,10 @@
 import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { CRASHES } from '../crashes.ts';
+import { CRASHES } from '../faults/crashes.ts';
 import { MINUTE_MS, movesUsers, type Stage } from '../stage.ts';
 import { TROUBLES } from '../troubles.ts';
-import type { Truth } from '../truth.ts';
+import type { Truth } from '../truth/truth.ts';
 import { isApprovedMove, type Rule, type Scene } from './rule.ts';
 
 /** Muster can record a crash only after the ledger has recovered. */

@@ -4,9 +4,9 @@ import type { StepId } from '../../../core/engine/runner/steps.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import type { World } from '../../world/world.ts';
-import type { Setup } from '../settings.ts';
+import type { Setup } from '../settings/settings.ts';
 import type { Stage } from '../stage.ts';
-import type { Truth } from '../truth.ts';
+import type { Truth } from '../truth/truth.ts';
 import type { Posted } from './claims.ts';
 
 export const SAMPLE_EVERY_MS = 5_000;

@@ -15,7 +15,7 @@ import { findWriterMove, getDatabaseKind } from '../../world/kinds/databases.ts'
 import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
-import { countRunning, isWritingAstray, listResources, readDesiredCount, readTruth } from '../truth.ts';
+import { countRunning, isWritingAstray, listResources, readDesiredCount, readTruth } from '../truth/truth.ts';
 import { isChoiceLeftToPeople, isSwitchStuckUnpaged } from './due-pages.ts';
 import { isLeftOut } from './rotation.ts';
 import { hasOneRegionTable, hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';

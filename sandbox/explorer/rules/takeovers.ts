@@ -1,6 +1,6 @@
 import { isWorker } from '../../world/kinds/compute.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
-import { isWritingAstray, readDesiredCount, type Truth } from '../truth.ts';
+import { isWritingAstray, readDesiredCount, type Truth } from '../truth/truth.ts';
 import { type Rule, requestedAt_ms, type Scene, type Span } from './rule.ts';
 
 /** A change or a fault reaches users within this time. */

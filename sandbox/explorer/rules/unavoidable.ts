@@ -1,5 +1,5 @@
 import { frontOf } from '../../world/seed-balancers.ts';
-import { listFailingWriteSpans } from '../failing-writes.ts';
+import { listFailingWriteSpans } from '../faults/failing-writes.ts';
 import type { ApprovedMove, Excuse, MoveExcuse } from './excuses.ts';
 import type { Scene, Span } from './rule.ts';
 

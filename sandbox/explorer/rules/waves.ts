@@ -1,4 +1,4 @@
-import { readTruth } from '../truth.ts';
+import { readTruth } from '../truth/truth.ts';
 import type { Rule } from './rule.ts';
 
 export const WAVES: Readonly<Record<string, Rule>> = {

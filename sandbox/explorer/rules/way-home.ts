@@ -3,7 +3,7 @@ import type { Side } from '../../../core/base/side.ts';
 import { isWorker } from '../../world/kinds/compute.ts';
 import { isHealthy } from '../obedience/judgement.ts';
 import { MINUTE_MS } from '../stage.ts';
-import { countRunning, type Truth } from '../truth.ts';
+import { countRunning, type Truth } from '../truth/truth.ts';
 import { hasSkipped, type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 
 /** Time for a stuck step to pause, for people to read its offer, and for the way home. Open questions do not count. */

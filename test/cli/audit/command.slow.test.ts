@@ -11,7 +11,7 @@ import { Guard } from '../../../cli/audit/guard.ts';
 import type { Audit } from '../../../cli/audit/result.ts';
 import { type AuditSource, runAudit } from '../../../cli/audit/run.ts';
 import { formatAudit } from '../../../cli/audit/text.ts';
-import { nameDatabaseAtHome } from '../../../sandbox/explorer/restored-database.ts';
+import { nameDatabaseAtHome } from '../../../sandbox/explorer/changes/restored-database.ts';
 import { removeGuardAfterEach, serve, stubEnvironment } from '../audit-servers.ts';
 import { type CliWorld, openCliWorld, READS } from '../world.ts';
 

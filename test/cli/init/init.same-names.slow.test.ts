@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { runAudit } from '../../../cli/audit/run.ts';
-import { withSameNames } from '../../../sandbox/explorer/database-settings.ts';
+import { withSameNames } from '../../../sandbox/explorer/settings/database-settings.ts';
 import { removeGuardAfterEach, stubEnvironment } from '../audit-servers.ts';
 import { openCliWorld } from '../world.ts';
 

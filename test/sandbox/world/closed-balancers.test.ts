@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECRET_HEADER } from '../../../sandbox/application/admission.ts';
 import { answer } from '../../../sandbox/application/answers.ts';
 import { CDN_ADDRESS, createCdn } from '../../../sandbox/application/cdn.ts';
-import { withFront, withSecretHeaders } from '../../../sandbox/explorer/closed-settings.ts';
+import { withFront, withSecretHeaders } from '../../../sandbox/explorer/settings/closed-settings.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { byAccelerator } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { bareWorld, HOME } from './bare-world.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { showHomeStatus } from '../../../sandbox/explorer/write-faults.ts';
+import { showHomeStatus } from '../../../sandbox/explorer/faults/write-faults.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { failApplication } from '../../../sandbox/explorer/faults.ts';
-import { isExcusedByMute } from '../../../sandbox/explorer/mutes.ts';
+import { isExcusedByMute } from '../../../sandbox/explorer/changes/mutes.ts';
+import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import { armApplication } from '../../../sandbox/rehearsal/scenarios/armed.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { failApplication } from '../../../sandbox/explorer/faults.ts';
+import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
+import { readDesiredCount } from '../../../sandbox/explorer/truth/truth.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

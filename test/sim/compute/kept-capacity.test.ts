@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { moveWriter, pointRecords } from '../../../sandbox/explorer/move-by-hand.ts';
-import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
+import { moveWriter, pointRecords } from '../../../sandbox/explorer/changes/move-by-hand.ts';
+import { readDesiredCount } from '../../../sandbox/explorer/truth/truth.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { OWN_STEPS } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
 import { stopExecution } from '../../../sandbox/rehearsal/scenarios/reconciler.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { WEB_DEPLOYMENTS } from '../../../sandbox/explorer/restart-settings.ts';
-import { readTruth } from '../../../sandbox/explorer/truth.ts';
+import { WEB_DEPLOYMENTS } from '../../../sandbox/explorer/settings/restart-settings.ts';
+import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import { inAnotherAccount } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { denyCall } from '../../../sandbox/world/denied-reads.ts';

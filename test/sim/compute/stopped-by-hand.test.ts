@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { startServices } from '../../../sandbox/explorer/move-by-hand.ts';
-import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
+import { startServices } from '../../../sandbox/explorer/changes/move-by-hand.ts';
+import { readDesiredCount } from '../../../sandbox/explorer/truth/truth.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape } from '../stories/shape.ts';
 import { playWithinRules } from '../within-rules.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nameDatabaseAtHome } from '../../../sandbox/explorer/restored-database.ts';
+import { nameDatabaseAtHome } from '../../../sandbox/explorer/changes/restored-database.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { getTypedConfirmation } from '../../../core/plan/approval.ts';
-import { withSameNames } from '../../../sandbox/explorer/database-settings.ts';
+import { withSameNames } from '../../../sandbox/explorer/settings/database-settings.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { AwsError } from '../../../simulator/aws/service.ts';
 import { buildShape } from '../stories/shape.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { buildSeedChanges, prepareWorld } from '../../../sandbox/explorer/settings.ts';
+import { buildSeedChanges, prepareWorld } from '../../../sandbox/explorer/settings/settings.ts';
 import type { Allowance } from '../../../sandbox/rehearsal/invariants/rule.ts';
 import { buildShape } from '../stories/shape.ts';
 import { Story } from '../stories/story.ts';

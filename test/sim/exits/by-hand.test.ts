@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { moveAllByHand, pointRecords } from '../../../sandbox/explorer/move-by-hand.ts';
-import { readDesiredCount } from '../../../sandbox/explorer/truth.ts';
+import { moveAllByHand, pointRecords } from '../../../sandbox/explorer/changes/move-by-hand.ts';
+import { readDesiredCount } from '../../../sandbox/explorer/truth/truth.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { moveUsersByHand, separateDatabases } from './faults.ts';

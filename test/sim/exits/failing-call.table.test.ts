@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
+import { failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
+import { Team } from '../../../sandbox/explorer/people/team.ts';
 import { isWaitingForPeople } from '../../../sandbox/explorer/rules/rule.ts';
-import { Team } from '../../../sandbox/explorer/team.ts';
 import { tellStory } from '../stories/story.ts';
 import {
   AT_HOME,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { delayMoveCall, failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
+import { delayMoveCall, failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
+import { Team } from '../../../sandbox/explorer/people/team.ts';
 import { isWaitingForPeople } from '../../../sandbox/explorer/rules/rule.ts';
-import { Team } from '../../../sandbox/explorer/team.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Side } from '../../../core/base/side.ts';
-import { moveWriter, pointRecords, startServices } from '../../../sandbox/explorer/move-by-hand.ts';
+import { moveWriter, pointRecords, startServices } from '../../../sandbox/explorer/changes/move-by-hand.ts';
 import { type ApiFault, failCalls } from '../../../sandbox/world/api-faults.ts';
 import type { Story } from '../stories/story.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { findStoppedCall } from '../../../core/engine/runner/stopped-call.ts';
 import { getReplicatedUntil } from '../../../core/plan/loss.ts';
-import { failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
+import { failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

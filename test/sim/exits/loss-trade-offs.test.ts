@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failMoveCalls } from '../../../sandbox/explorer/failing-database-call.ts';
+import { failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { failApi } from '../../../sandbox/explorer/faults.ts';
+import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { breakRoute53, flapHome, refuseRecordChanges, setDatabaseStatus } from './faults.ts';

@@ -1,6 +1,6 @@
-import { failApi } from '../../../sandbox/explorer/faults.ts';
-import { moveAllByHand } from '../../../sandbox/explorer/move-by-hand.ts';
-import type { Setup } from '../../../sandbox/explorer/settings.ts';
+import { moveAllByHand } from '../../../sandbox/explorer/changes/move-by-hand.ts';
+import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
+import type { Setup } from '../../../sandbox/explorer/settings/settings.ts';
 import type { Ability } from '../../../sandbox/explorer/stage.ts';
 import type { Word } from '../stories/shape.ts';
 import type { Story } from '../stories/story.ts';

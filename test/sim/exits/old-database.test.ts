@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { moveAllByHand } from '../../../sandbox/explorer/move-by-hand.ts';
-import { OLD_CLIENTS } from '../../../sandbox/explorer/old-clients.ts';
+import { moveAllByHand } from '../../../sandbox/explorer/changes/move-by-hand.ts';
+import { OLD_CLIENTS } from '../../../sandbox/explorer/faults/old-clients.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { setDatabaseStatus } from './faults.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { replaceRecordsByHand } from '../../../sandbox/explorer/route53-stalls.ts';
+import { replaceRecordsByHand } from '../../../sandbox/explorer/faults/route53-stalls.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { breakRoute53, refuseRecordChanges, startWithOwnAddress } from './faults.ts';

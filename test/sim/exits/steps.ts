@@ -1,6 +1,6 @@
-import { computeLostShares, readKeptWrites } from '../../../sandbox/explorer/lost-writes.ts';
 import { isWaitingForPeople, SAMPLE_EVERY_MS } from '../../../sandbox/explorer/rules/rule.ts';
 import { MINUTE_MS } from '../../../sandbox/explorer/stage.ts';
+import { computeLostShares, readKeptWrites } from '../../../sandbox/explorer/truth/lost-writes.ts';
 import type { Story } from '../stories/story.ts';
 
 /** Waits until this minute of the story. */

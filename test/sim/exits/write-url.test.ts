@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
-import { breakWriteUrl } from '../../../sandbox/explorer/write-faults.ts';
+import { breakWriteUrl } from '../../../sandbox/explorer/faults/write-faults.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { setDatabaseStatus } from './faults.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { createInProcessPlayer } from '../../../cli/rehearse/explore-pool.ts';
-import { CI_SEEDS, drawRun } from '../../../sandbox/explorer/draw.ts';
+import { CI_SEEDS, drawRun } from '../../../sandbox/explorer/draw/draw.ts';
 
 const target = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { NOTHING_NEEDED_TEXT } from '../../../core/slack/messages/left-to-do.ts';
-import { failApi } from '../../../sandbox/explorer/faults.ts';
+import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { approve, approveEach, measureWrites, press, waitForEndOrQuestion } from '../exits/steps.ts';

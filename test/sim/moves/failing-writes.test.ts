@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationFault } from '../../../sandbox/application/fault.ts';
-import { failApplication } from '../../../sandbox/explorer/faults.ts';
+import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
 import { waitForEndOrQuestion } from '../exits/steps.ts';
 import { buildShape, type Word } from '../stories/shape.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { StepId } from '../../../core/engine/runner/steps.ts';
-import { readTruth } from '../../../sandbox/explorer/truth.ts';
+import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import {
   ANA,
   approve,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failApi } from '../../../sandbox/explorer/faults.ts';
+import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { OWN_STEPS, withSteps } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
 import { buildShape } from '../stories/shape.ts';

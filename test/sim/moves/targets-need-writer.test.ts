@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { withoutScaleOut } from '../../../sandbox/explorer/drill-settings.ts';
+import { withoutScaleOut } from '../../../sandbox/explorer/settings/drill-settings.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { answersFor, atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { readTruth } from '../../../sandbox/explorer/truth.ts';
+import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';

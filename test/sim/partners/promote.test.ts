@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
-import { STORES } from '../../../sandbox/explorer/setting-values.ts';
+import { STORES } from '../../../sandbox/explorer/settings/setting-values.ts';
 import { Stage } from '../../../sandbox/explorer/stage.ts';
 import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadArtifacts } from '../../../cli/artifacts.ts';
-import { moveAllByHand } from '../../../sandbox/explorer/move-by-hand.ts';
+import { moveAllByHand } from '../../../sandbox/explorer/changes/move-by-hand.ts';
 import { Stage } from '../../../sandbox/explorer/stage.ts';
-import { readTruth } from '../../../sandbox/explorer/truth.ts';
+import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import { lastOf } from '../../../sandbox/rehearsal/scenarios/failback.ts';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
 import { listRoleGrants } from '../../infra/fleet-grants.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failApplication } from '../../../sandbox/explorer/faults.ts';
+import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import { buildShape, type Word } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { buildConfig, buildSeedChanges, type Setup } from '../../../sandbox/explorer/settings.ts';
+import { buildConfig, buildSeedChanges, type Setup } from '../../../sandbox/explorer/settings/settings.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';

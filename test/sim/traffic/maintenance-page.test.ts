@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type RecordSet, summarizeRecordSet } from '../../../core/aws/record-sets.ts';
-import { upsertRecords } from '../../../sandbox/explorer/move-by-hand.ts';
-import { PAGE, showMaintenancePage } from '../../../sandbox/explorer/work-by-hand.ts';
+import { upsertRecords } from '../../../sandbox/explorer/changes/move-by-hand.ts';
+import { PAGE, showMaintenancePage } from '../../../sandbox/explorer/changes/work-by-hand.ts';
 import { recordsOf } from '../../../sandbox/rehearsal/led.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { ENTRANCES } from '../../../../sandbox/explorer/rules/entrances.ts';
-import { type EntranceTruth, readTruth, type Truth } from '../../../../sandbox/explorer/truth.ts';
+import { type EntranceTruth, readTruth, type Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 import { withEntrances } from '../../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { bareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';

@@ -4,7 +4,7 @@ import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { HONESTY } from '../../../../sandbox/explorer/rules/honesty.ts';
 import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';
 import { MINUTE_MS } from '../../../../sandbox/explorer/stage.ts';
-import type { Truth } from '../../../../sandbox/explorer/truth.ts';
+import type { Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 import type { FaultPoint } from '../../../../simulator/aws/faults.ts';
 import { over } from '../../../core/messages-world.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { PAGES } from '../../../../sandbox/explorer/rules/pages.ts';
-import { readTruth, type Truth } from '../../../../sandbox/explorer/truth.ts';
+import { readTruth, type Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 import { bareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 

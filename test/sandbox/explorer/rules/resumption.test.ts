@@ -3,7 +3,7 @@ import type { Pause } from '../../../../core/engine/folds/pauses.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { RESUMPTION } from '../../../../sandbox/explorer/rules/resumption.ts';
 import { MINUTE_MS } from '../../../../sandbox/explorer/stage.ts';
-import type { Truth } from '../../../../sandbox/explorer/truth.ts';
+import type { Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 

@@ -1,6 +1,6 @@
 import type { Rule, Scene } from '../../../../sandbox/explorer/rules/rule.ts';
 import type { Stage } from '../../../../sandbox/explorer/stage.ts';
-import { readTruth } from '../../../../sandbox/explorer/truth.ts';
+import { readTruth } from '../../../../sandbox/explorer/truth/truth.ts';
 import { bareWorld } from '../../world/bare-world.ts';
 
 const CALM: Partial<Stage> = {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { listTakeoverSpans } from '../../../../sandbox/explorer/rules/takeovers.ts';
 import { MINUTE_MS } from '../../../../sandbox/explorer/stage.ts';
-import type { Truth } from '../../../../sandbox/explorer/truth.ts';
+import type { Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 
 test.each([
   { name: 'covers the outage that follows it', downAt: 2, spans: ['0-30'] },

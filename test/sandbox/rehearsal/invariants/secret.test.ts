@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withSecretHeaders } from '../../../../sandbox/explorer/closed-settings.ts';
+import { withSecretHeaders } from '../../../../sandbox/explorer/settings/closed-settings.ts';
 import { STANDBY } from '../../world/bare-world.ts';
 import { planOf, Stage } from './stage.ts';
 

@@ -1,0 +1,48 @@
+import type { Config } from '../../../core/base/config/schema.ts';
+import { changeShop } from '../../rehearsal/scenarios/aws.ts';
+import { define, inShop, oneIn, type Setting } from './define-setting.ts';
+
+const SHARED_NAME = 'shop-db';
+
+const renameEndpoint = (host: string): string => host.replace(/^[^.]+/, SHARED_NAME);
+
+/** Gives the shop's databases in both regions the same name. */
+export const withSameNames = (config: Config): Config =>
+  changeShop(config, ({ database, switches, ...shop }) => ({
+    ...shop,
+    database: database.kind === 'none' ? database : { ...database, home: SHARED_NAME, standby: SHARED_NAME },
+    ...(switches && {
+      switches: switches.map((one) =>
+        one.kind === 'route53-name'
+          ? { ...one, home: renameEndpoint(one.home), standby: renameEndpoint(one.standby) }
+          : one,
+      ),
+    }),
+  }));
+
+/** With these, the standby has users or no targets, or other applications would get the same targets. */
+const EXCLUDES_TARGETS = ['servesBoth', 'bothDials', 'noServices', 'group', 'neighbour', 'partner'];
+
+export const DATABASE_SETTINGS: Readonly<Record<string, Setting>> = {
+  sameNames: define({
+    values: oneIn(5),
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, { database }) => database !== 'none',
+    configure: withSameNames,
+  }),
+  /** Tasks use their own region's database, and are healthy only while it takes writes. */
+  targetsNeedWriter: define({
+    values: oneIn(5),
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, { database, needsWriter = 'yes', replica, switches, traffic, ...others }) =>
+      (database === 'cluster' || replica !== undefined) &&
+      switches !== 'name' &&
+      needsWriter === 'yes' &&
+      !['latency', 'geolocation', 'multivalue'].includes(`${traffic}`) &&
+      EXCLUDES_TARGETS.every((key) => !(key in others)),
+    configure: inShop(({ verify }) => ({ verify: { ...verify, needsWriter: true } })),
+    seed: () => ({ targetsNeedWriter: true }),
+  }),
+};

@@ -1,0 +1,60 @@
+import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
+import { GROUP_WAVES, withGroup } from '../../rehearsal/scenarios/groups.ts';
+import type { SeedChanges } from '../../world/seed-changes.ts';
+import { repeat } from '../draw/lots.ts';
+
+/** For each way to share a database: whose writes need whose database. */
+const LINKS: Readonly<Record<string, NonNullable<SeedChanges['usedDatabases']>>> = {
+  'second-database': { shop: ['blog'] },
+  'second-user': { blog: ['shop'] },
+};
+
+/** With these settings, readiness cannot find the link, the guide advises against it, or no group is possible. */
+const EXCLUDED = [
+  'group',
+  'neighbour',
+  'anotherAccount',
+  'ec2',
+  'driver',
+  'noServices',
+  'replica',
+  'armed',
+  'versionsDiffer',
+  'servesBoth',
+  'trafficDriver',
+  'foreignDns',
+  'closed',
+  'load',
+  'mode',
+];
+
+function withPartner(config: Config, value: unknown): Config {
+  const grouped = withGroup([['shop', 'blog']])(config);
+  const { blog } = grouped.applications;
+  if (blog?.database.kind !== 'aurora-global') throw new Error('the example has no Aurora database');
+  const database: ApplicationConfig['database'] =
+    value === 'second-user' ? { kind: 'none' } : { ...blog.database, writesThrough: 'cluster' };
+  return { ...grouped, applications: { ...grouped.applications, blog: { ...blog, database } } };
+}
+
+export const GROUP_SETTINGS = {
+  /**
+   * Groups the shop with two copies of the default shop. People promote the group, and run other operations on the shop
+   * alone.
+   */
+  group: {
+    values: [...repeat(30, () => 'none'), ...Object.keys(GROUP_WAVES)],
+    configure: (config: Config, value: unknown): Config =>
+      withGroup(GROUP_WAVES[value as keyof typeof GROUP_WAVES])(config),
+  },
+  /** Puts the shop in one wave with `blog`, and lets one write to the other's database. People move both. */
+  partner: {
+    values: [...repeat(2, () => 'none'), ...Object.keys(LINKS)],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_: unknown, setup: Readonly<Record<string, unknown>>): boolean =>
+      setup['database'] === 'cluster' && EXCLUDED.every((key) => !(key in setup)),
+    configure: withPartner,
+    seed: (value: unknown): SeedChanges => ({ usedDatabases: LINKS[`${value}`] ?? {} }),
+  },
+} as const;
