@@ -6,7 +6,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { findFreePort } from './postgres.ts';
+import { findFreePort } from './free-port.ts';
 import { TOOLS_FOLDER } from './tools.ts';
 
 export type Flavor = 'mysql' | 'mariadb';

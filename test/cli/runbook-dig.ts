@@ -1,7 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { onTestFinished } from 'vitest';
+import { findFreePort } from '../../scripts/free-port.ts';
 
 const findProgram = (name: string): string =>
   spawnSync('sh', ['-c', `PATH=$PATH:/usr/sbin command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
@@ -21,10 +20,7 @@ const ISOLATED = [
 
 /** Starts dnsmasq until the test ends. Returns a line of bash that runs the real `dig` with it in place of any resolver. */
 export async function startResolver(options: readonly string[]): Promise<string> {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), 'close');
+  const port = await findFreePort();
   const server = spawn(DNSMASQ, [...ISOLATED, `--port=${port}`, ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
   onTestFinished(() => void server.kill());
   await new Promise<void>((resolve, reject) => {

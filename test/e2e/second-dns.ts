@@ -4,9 +4,9 @@ import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { findFreePort } from '../../scripts/free-port.ts';
 import { TOOLS } from '../../scripts/tools.ts';
 import { narrate, waitFor } from './support.ts';
 
@@ -16,14 +16,6 @@ const TARGETS = { [HOME]: 'shop-use1.elb.example.net', [STANDBY]: 'shop-usw2.elb
 const [RECORD, API_KEY] = ['shop.example.com', 'example-key'];
 
 type Handler = (event: object) => Promise<{ readonly status: string; readonly detail?: string }>;
-
-async function findFreePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 /** By default PowerDNS listens on every address, and asks its makers for security news. */
 async function startPowerDns(folder: string) {

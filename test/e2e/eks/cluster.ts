@@ -3,8 +3,8 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
+import { findFreePort } from '../../../scripts/free-port.ts';
 import { TOOLS_FOLDER } from '../../../scripts/tools.ts';
 import { waitFor } from '../support.ts';
 
@@ -18,14 +18,6 @@ export interface Cluster {
   call<T = unknown>(method: string, path: string, body?: object): Promise<T>;
   /** Freezes the API server, which then takes connections and never answers, or lets it go on. */
   setFrozen(isFrozen: boolean): void;
-}
-
-async function findFreePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
 }
 
 const formatKubeconfig = (cluster: object, user: object): string =>
