@@ -2,4 +2,4 @@
  * The version in package.json. test/contract/docs.test.ts compares the two. An operation records which version planned
  * it.
  */
-export const VERSION = '0.9.0';
+export const VERSION = '0.10.0';
