@@ -14,15 +14,15 @@ import { remoteCommand } from '../../cli/remote.ts';
 import { runbookCommand } from '../../cli/runbook.ts';
 import { runSandbox } from '../../cli/sandbox.ts';
 import { addMuster } from '../../infra/add-muster.ts';
-import { YAML } from '../core/fixture.ts';
+import { EXAMPLE_YAML } from '../core/fixture.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-config-'));
 const bad = join(folder, 'bad.yaml');
 const doubtful = join(folder, 'doubtful.yaml');
-writeFileSync(bad, Buffer.from(YAML.replace('Ana Souza', 'José Souza'), 'latin1'));
+writeFileSync(bad, Buffer.from(EXAMPLE_YAML.replace('Ana Souza', 'José Souza'), 'latin1'));
 writeFileSync(
   doubtful,
-  YAML.replace('active: { min: 4, desired: 6, max: 24 }', 'active: { min: 0, desired: 0, max: 24 }'),
+  EXAMPLE_YAML.replace('active: { min: 4, desired: 6, max: 24 }', 'active: { min: 0, desired: 0, max: 24 }'),
 );
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -10,7 +10,7 @@ import { fileMethods } from '../../simulator/slack/methods/files.ts';
 import { PEOPLE } from '../../simulator/slack/methods/people.ts';
 import { PINS } from '../../simulator/slack/methods/pins.ts';
 import { VIEWS } from '../../simulator/slack/methods/views.ts';
-import { sources } from '../contract/sources.ts';
+import { listSources } from '../contract/sources.ts';
 import { openCliWorld } from './world.ts';
 
 const url = 'https://abc123.lambda-url.us-west-2.on.aws/';
@@ -58,7 +58,7 @@ test('the manifest enables the Home tab and direct messages, with their events a
 });
 
 test('the manifest requests exactly the scopes that Muster’s Slack calls need', () => {
-  const text = [...sources()]
+  const text = [...listSources()]
     .filter(({ path }) => /^(lambdas|cli)\//.test(path))
     .map((source) => source.text)
     .join('\n');

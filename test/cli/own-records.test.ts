@@ -5,9 +5,9 @@ import { parseConfig } from '../../core/config/parse.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { checkRoutingPolicy } from '../../core/traffic/record/checks.ts';
 import type { RecordTraffic } from '../../core/traffic/record/rules.ts';
-import { alias, aurora, draft, HOME, host, STANDBY, web } from './terraform-shapes.ts';
+import { aliasRecord, aurora, draft, getBalancerHost, HOME, STANDBY, web } from './terraform-shapes.ts';
 
-const { text } = await draft(...web(), ...aurora(), alias('app', host(HOME)));
+const { text } = await draft(...web(), ...aurora(), aliasRecord('app', getBalancerHost(HOME)));
 const parseWith = (lines: string) => parseConfig(text.replace('record: app.desk.example', lines));
 function getApp(lines: string) {
   const result = parseWith(lines);
@@ -18,14 +18,14 @@ function getApp(lines: string) {
 const set = (Name: string, region: string, more = {}) => ({
   Name,
   Type: 'A',
-  AliasTarget: { DNSName: host(region) },
+  AliasTarget: { DNSName: getBalancerHost(region) },
   ...more,
 });
 
 test.each([
   ['record: app.desk.example\n      names: [app-euc1.desk.example]', 'traffic.names.0'],
   ['record: app.eu-central-1.desk.example', 'traffic.record'],
-  [`record: ${host(HOME)}`, 'traffic.record'],
+  [`record: ${getBalancerHost(HOME)}`, 'traffic.record'],
   ['record: "*.other.example"', 'verify.healthUrl'],
   ['record: "a.*.desk.example"', 'traffic.record'],
   ['record: app.desk.example\n      routing: multivalue', 'traffic.routing'],

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { remoteCommand } from '../../cli/remote.ts';
-import { fakeAws, no } from '../lambdas/aws.ts';
+import { clientError, fakeAws } from '../lambdas/aws.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -12,7 +12,7 @@ test.each([
   ['may-deploy', 'shop us-west-2', undefined],
   ['status', 'shop', undefined],
 ])('%s %s explains --region if Muster is not found there', async (name, words, example) => {
-  fakeAws({ GetFunctionUrlConfig: no('ResourceNotFoundException') });
+  fakeAws({ GetFunctionUrlConfig: clientError('ResourceNotFoundException') });
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   expect(await remoteCommand(name, [...words.split(' '), '--region', 'us-east-1'])).toBe(1);
   const text = printed.mock.calls.join('\n');
@@ -25,8 +25,8 @@ test.each([
   ['eu-central-2', 'AccessDenied'],
 ])('in %s, a search for Muster that may not read its gateway ends with %s', async (region, code) => {
   fakeAws({
-    GetFunctionConfiguration: no('AccessDeniedException'),
-    GetFunctionUrlConfig: no('ResourceNotFoundException'),
+    GetFunctionConfiguration: clientError('AccessDeniedException'),
+    GetFunctionUrlConfig: clientError('ResourceNotFoundException'),
   });
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   expect(await remoteCommand('status', ['--region', region])).toBe(1);

@@ -8,14 +8,14 @@ import { buildReport } from '../../core/features/report/report.ts';
 import type { CliResponse } from '../../core/slack/inbound.ts';
 import { CliResponder } from '../../lambdas/slack/cli-responder.ts';
 import { buildPromote } from '../core/features/lost-rows/promote.ts';
-import { digest } from '../core/fixture.ts';
-import { config, ID, over } from '../core/messages-world.ts';
+import { hashText } from '../core/fixture.ts';
+import { endedPromote, OPERATION_ID, TEAM_CONFIG } from '../core/messages-world.ts';
 
 /** The command as it is typed; Muster's function URL answers what it is made to. */
 const WHERE = ['--region', 'us-west-2', '--url', 'https://muster.lambda-url.us-west-2.on.aws/'];
-const streams = over();
+const streams = endedPromote();
 const history = { events: streams.events(), votes: streams.votes(), headMac: 'MAC' };
-const report = buildReport(streams.operation(), history, config, { findings: [], pastRuns: [] }, digest);
+const report = buildReport(streams.operation(), history, TEAM_CONFIG, { findings: [], pastRuns: [] }, hashText);
 
 let folder: string;
 let answer: CliResponse;
@@ -41,7 +41,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const ask = (...args: readonly string[]): Promise<number> => remoteCommand('report', [ID, ...args, ...WHERE]);
+const ask = (...args: readonly string[]): Promise<number> => remoteCommand('report', [OPERATION_ID, ...args, ...WHERE]);
 
 test('muster report --html writes the report to a file and prints the path', async () => {
   const file = join(folder, 'report.html');
@@ -62,7 +62,7 @@ test('muster report overwrites an existing file only with --force', async () => 
   expect(err.join()).toContain(`${file} is there already: --force overwrites it, --html names another file`);
   expect([readFileSync(file, 'utf8'), fetched.mock.calls]).toEqual(['mine', []]);
   expect(await ask('--html', file, '--force')).toBe(0);
-  expect(readFileSync(file, 'utf8')).toContain(ID);
+  expect(readFileSync(file, 'utf8')).toContain(OPERATION_ID);
 });
 
 test('no report is written for an unknown operation', async () => {
@@ -97,8 +97,8 @@ test('muster status rejects the output options of muster report', async () => {
 test('a report from before ledger version 5 prints the restore commands, and its JSON gains no key', async () => {
   const promote = buildPromote();
   const events = history.events.map((event) => ({ ...event, v: 4 as const }));
-  const data = buildReport(promote, { ...history, events }, config, { findings: [], pastRuns: [] }, digest);
-  const responder = new CliResponder({} as never, config, undefined);
+  const data = buildReport(promote, { ...history, events }, TEAM_CONFIG, { findings: [], pastRuns: [] }, hashText);
+  const responder = new CliResponder({} as never, TEAM_CONFIG, undefined);
   responder.setResult({ data, text: '', appendix: buildLostRowsAppendix(data, promote) });
   answer = responder.toCliResponse(null);
   await ask('--markdown');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { withApi } from '../lambdas/entrances-fixture.ts';
+import { withApiEntrance } from '../lambdas/entrances-fixture.ts';
 import { HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
 
 const DROP = 'printf "connected=0.000000\\n000"; exit 28';
@@ -45,7 +45,7 @@ test('the standby’s region overrules the check', () => {
 
 test('a further entrance that fails in the standby stops a switchover', () => {
   const answers = { 'curl.sh': 'case "$*" in *api-1.us-west-2*) echo 404 ;; *) echo 200 ;; esac' };
-  const { said, changes } = play('promote-dr.sh', ['switchover'], 'shop', answers, withApi(shop));
+  const { said, changes } = play('promote-dr.sh', ['switchover'], 'shop', answers, withApiEntrance(shop));
   expect([said, movesWriter(changes)]).toEqual([expect.stringMatching(/org\/health answers 404.*DO NOT MOVE/s), false]);
 });
 

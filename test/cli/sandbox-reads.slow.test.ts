@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSlackCaller } from '../../cli/doctor/slack-api.ts';
 import { getReadinessCheck } from '../../core/features/readiness/checks.ts';
 import { STOP_CHECKS } from '../../core/traffic/stop/checks.ts';
-import { shop } from '../core/fixture.ts';
+import { getShop } from '../core/fixture.ts';
 import { runDoctor } from './doctor-checks.ts';
 import { type CliWorld, openCliWorld } from './world.ts';
 
@@ -29,7 +29,7 @@ describe('a bucket outside the region that muster.yaml names', () => {
   const finding = { status: 'bad', what: 'the bucket zz-one is in us-east-1, not in us-west-2' };
 
   test('doctor fails an S3 flag bucket in the wrong region', async () => {
-    const app = shop();
+    const app = getShop();
     const traffic = { ...app.traffic, flag: { bucket: 'zz-one', key: 'shop' } };
     const checks = STOP_CHECKS.filter(({ id }) => id === 'flag-bucket');
     expect(await runDoctor({ ...app, traffic }, checks)).toMatchObject([finding]);
@@ -37,7 +37,7 @@ describe('a bucket outside the region that muster.yaml names', () => {
 
   test('doctor fails a data bucket in the wrong region', async () => {
     const data = [{ kind: 's3-bucket', home: 'zz-two', standby: 'zz-one' } as const];
-    expect(await runDoctor({ ...shop(), data }, [getReadinessCheck('buckets')])).toContainEqual(
+    expect(await runDoctor({ ...getShop(), data }, [getReadinessCheck('buckets')])).toContainEqual(
       expect.objectContaining(finding),
     );
   });

@@ -12,12 +12,19 @@ export const inBoth = (build: (region: string) => readonly Part[]): Part[] => [H
 export const arn = (service: string, region: string, rest: string) =>
   `arn:aws:${service}:${region}:111122223333:${rest}`;
 export const elb = (region: string, rest: string) => arn('elasticloadbalancing', region, rest);
-export const host = (region: string, name = 'desk') => `${name}-1.${region}.elb.amazonaws.com`;
+/** Returns the DNS name of a region's load balancer. */
+export const getBalancerHost = (region: string, name = 'desk') => `${name}-1.${region}.elb.amazonaws.com`;
 export const ZONE: Part = ['aws_route53_zone', { zone_id: 'Z0DESK', name: 'desk.example' }];
 
 export const balancer = (region: string, name: string, internal = false): Part => [
   'aws_lb',
-  { arn: elb(region, `loadbalancer/app/${name}/1`), name, dns_name: host(region, name), zone_id: 'Z0ELB', internal },
+  {
+    arn: elb(region, `loadbalancer/app/${name}/1`),
+    name,
+    dns_name: getBalancerHost(region, name),
+    zone_id: 'Z0ELB',
+    internal,
+  },
 ];
 
 /** A target group, and a listener of the load balancer `of` that forwards to it. */
@@ -80,7 +87,8 @@ export const aurora = (name = 'desk', withInstance = [HOME, STANDBY]): Part[] =>
     ],
   ]);
 
-export const alias = (name: string, target: string, more: object = {}): Part => [
+/** Builds an A record in the zone desk.example that is an alias of `target`. */
+export const aliasRecord = (name: string, target: string, more: object = {}): Part => [
   'aws_route53_record',
   {
     zone_id: 'Z0DESK',

@@ -23,6 +23,7 @@ interface Said {
   readonly err: string;
 }
 
+/** A simulated account on local ports, and the built command line that talks to it. */
 export interface CliWorld {
   readonly world: World;
   readonly yaml: string;
@@ -42,7 +43,9 @@ export interface CliWorld {
 
 const FASTER = 50;
 
-/** The example's world, or a changed one's, on local ports, and the built command line. Its functions are never called, so they do nothing. */
+/**
+ * Opens the example's world, or a changed one's, on local ports. Its functions do nothing, because no test calls them.
+ */
 export async function openCliWorld(change = (config: Config): Config => config, age_ms = 0): Promise<CliWorld> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-cli-'));
   const example = await readFile(join(ROOT, 'muster.yaml'), 'utf8');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { getIsolationSuffix } from '../alone.ts';
-import { sources } from './sources.ts';
+import { listSources } from './sources.ts';
 
 /**
  * Test files in one process share their modules. A file that replaces a module replaces it for all later files, and
@@ -8,7 +8,7 @@ import { sources } from './sources.ts';
  * its own.
  */
 test('a test file that mocks a module, or sets a global for good, runs in isolation', () => {
-  const replacing = sources()
+  const replacing = listSources()
     .filter(({ path }) => path.endsWith('.test.ts'))
     .filter(({ text }) => /^\s*(?:vi\.(?:mock|doMock|resetModules)\(|.*Object\.assign\(globalThis)/m.test(text))
     .map(({ path }) => path);
@@ -21,7 +21,7 @@ test('a test file that mocks a module, or sets a global for good, runs in isolat
  * runner's set-up files are loaded again for each test file.
  */
 test('only test files register hooks and set timeouts', () => {
-  const shared = sources().filter(({ path }) => /^test\/(?!runner\/)/.test(path) && !path.endsWith('.test.ts'));
+  const shared = listSources().filter(({ path }) => /^test\/(?!runner\/)/.test(path) && !path.endsWith('.test.ts'));
   expect(shared.length).toBeGreaterThan(5);
   const registering = shared.filter(({ text }) => /^(?:(?:before|after)(?:Each|All)|vi\.setConfig)\(/m.test(text));
   expect(registering.map(({ path }) => path)).toEqual([]);

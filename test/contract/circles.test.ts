@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { circles, graphOf, isTest, type Source, sources } from './sources.ts';
+import { circles, graphOf, isTest, listSources, type Source } from './sources.ts';
 
 /** Imports of types count too: a circle of types is two files that cannot be read apart. */
-const code = sources().filter(({ path }) => !isTest(path));
+const code = listSources().filter(({ path }) => !isTest(path));
 
 /** `simulator/aws`; the files at the root of `simulator` are one group, `simulator`. */
 const subfolderOf =

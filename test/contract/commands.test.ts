@@ -10,7 +10,7 @@ import {
 import { formatHelp } from '../../core/slack/help.ts';
 import { needsConfirmationModal } from '../../core/slack/inbound.ts';
 import { COMMAND_HANDLERS } from '../../lambdas/functions/handlers.ts';
-import { imports, isTest, type Source, sources, withoutComments } from './sources.ts';
+import { imports, isTest, listSources, type Source, stripComments } from './sources.ts';
 
 /** A command is a row of core/slack/commands.ts, a handler and its messages: nothing else knows it by its name. */
 const rows: readonly CommandSpec[] = COMMANDS;
@@ -25,7 +25,7 @@ test('every command has its own handler in a file of the same name, and every ha
   );
   expect(COMMAND_HANDLERS.failback).toBe(COMMAND_HANDLERS.promote);
   expect(new Set(Object.values(COMMAND_HANDLERS)).size).toBe(own.length + 2);
-  const table = sources().find(({ path }) => path === 'lambdas/functions/handlers.ts')?.text ?? '';
+  const table = listSources().find(({ path }) => path === 'lambdas/functions/handlers.ts')?.text ?? '';
   for (const file of [...own, 'vote', 'show-plan']) {
     expect(table).toMatch(new RegExp(`from '\\.\\./(slack/commands|features/[a-z-]+)/${file}\\.ts'`));
   }
@@ -90,14 +90,14 @@ const DECIDES = new RegExp(
 
 const deciding = (files: readonly Source[]): string[] =>
   files.flatMap(({ path, text }) =>
-    withoutComments(text)
+    stripComments(text)
       .split('\n')
       .filter((line) => DECIDES.test(line))
       .map((line) => `${path}: ${line.trim()}`),
   );
 
 test('no file outside the command table and its handlers branches on a command’s name', () => {
-  const files = sources().filter(knowsCommands);
+  const files = listSources().filter(knowsCommands);
   const paths = files.map(({ path }) => path);
   for (const path of [
     'lambdas/functions/command.ts',
@@ -124,10 +124,10 @@ test('the check for branching on command names detects comparisons, cases and re
 });
 
 test('every feature with dialogs is registered', () => {
-  const named = sources().flatMap(({ path, text }) =>
+  const named = listSources().flatMap(({ path, text }) =>
     path.startsWith('lambdas/features/') ? [...text.matchAll(/export const (\w+): FindFeatureModal/g)] : [],
   );
-  const table = sources().find(({ path }) => path === 'lambdas/functions/modals.ts')?.text ?? '';
+  const table = listSources().find(({ path }) => path === 'lambdas/functions/modals.ts')?.text ?? '';
   expect(named.length).toBeGreaterThan(1);
   for (const [, name] of named) expect(table).toMatch(new RegExp(`FEATURE_MODAL_LOOKUPS = \\[[^\\]]*\\b${name}\\b`));
 });

@@ -15,7 +15,7 @@ import { COMMANDS } from '../../core/slack/commands.ts';
 import { stepsPage } from '../../scripts/steps.ts';
 import { commandsOf, commandsOfScript, complaint } from './aws-commands.ts';
 import { anchorsOf, headingsOf, prose } from './markdown.ts';
-import { ROOT, withoutComments } from './sources.ts';
+import { ROOT, stripComments } from './sources.ts';
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 const pages = globSync(['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs/**/*.md', '{simulator,sandbox}/README.md'], {
@@ -176,7 +176,7 @@ describe.each(pages)('%s', (page) => {
     const missing = named.flatMap(([, symbol, path = '']) => {
       const file = existsSync(join(ROOT, fileOf(path))) ? fileOf(path) : path;
       const declared = new RegExp(`\\b(function|const|class|interface|type)\\s+${symbol}\\b`);
-      return declared.test(withoutComments(read(file))) ? [] : [`${symbol} in ${file}`];
+      return declared.test(stripComments(read(file))) ? [] : [`${symbol} in ${file}`];
     });
     expect(missing).toEqual([]);
   });
@@ -257,7 +257,7 @@ function chain(stream: Stream, length: number): readonly (readonly [string, stri
 }
 
 describe('the next action in a message', () => {
-  const said = globSync('{core,lambdas}/**/*.ts', { cwd: ROOT }).map((path) => withoutComments(read(path)));
+  const said = globSync('{core,lambdas}/**/*.ts', { cwd: ROOT }).map((path) => stripComments(read(path)));
 
   test('a message that cites a section of the docs also names its file', () => {
     const named = said.flatMap((text) => [...text.matchAll(/.{0,50}section \\?"[^"$]+"/gi)].map(([found]) => found));

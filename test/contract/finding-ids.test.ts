@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseFindingId } from '../../core/checks/finding-ids.ts';
-import { sources, withoutComments } from './sources.ts';
+import { listSources, stripComments } from './sources.ts';
 
 const ID = String.raw`\b(?:id|findingId)\b`;
 const READS_TEXT_PATTERN = new RegExp(
@@ -22,9 +22,9 @@ const OTHER_IDS = [
   "id === 'check-database'",
 ];
 
-const files = sources()
+const files = listSources()
   .filter(({ path }) => /^(core|lambdas|cli|client)\//.test(path) && path !== 'core/checks/finding-ids.ts')
-  .map(({ path, text }) => ({ path, code: withoutComments(text) }))
+  .map(({ path, text }) => ({ path, code: stripComments(text) }))
   .filter(({ code }) => /\/check\.ts'|[fF]inding|[rR]eadiness/.test(code));
 
 test.each([

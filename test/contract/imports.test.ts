@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { imports, isLocal, isTest, localImports, type Source, sources, withoutComments } from './sources.ts';
+import { imports, isLocal, isTest, listSources, localImports, type Source, stripComments } from './sources.ts';
 
 /** What calls AWS and Slack, for the other programs too. */
 const ADAPTERS = [
@@ -40,7 +40,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
  */
 const CORE_PACKAGES = ['valibot', 'yaml', '@slack/types'];
 
-const all = sources();
+const all = listSources();
 
 const within = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
 
@@ -79,7 +79,7 @@ describe('core', () => {
     const impure =
       /\b(Date\.now|new Date\(\)|Math\.random|process\.|setTimeout|setInterval|setImmediate|performance\.|crypto\.|console\.|fetch\()/;
     const broken = core.flatMap((source) =>
-      withoutComments(source.text)
+      stripComments(source.text)
         .split('\n')
         .filter((line) => impure.test(line.replace(/(['"`])(?:\\.|(?!\1).)*\1/g, '')))
         .map((line) => `${source.path}: ${line.trim()}`),

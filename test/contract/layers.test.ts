@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { OPERATION_KINDS } from '../../core/base/kinds.ts';
-import { localImports, sources, withoutComments } from './sources.ts';
+import { listSources, localImports, stripComments } from './sources.ts';
 
 /** The modules of `core` and `lambdas`, by the same names in both. A module imports only from those above it. */
 const ORDER = [
@@ -22,7 +22,7 @@ const ORDER = [
   'functions',
 ];
 
-const files = sources().filter(({ path }) => /^(core|lambdas)\//.test(path));
+const files = listSources().filter(({ path }) => /^(core|lambdas)\//.test(path));
 const moduleOf = (path: string): string => path.split('/')[1] ?? '';
 
 test('every file in core and lambdas belongs to a listed module', () => {
@@ -52,7 +52,7 @@ const KINDS = [...new Set(files.flatMap(({ path }) => toKindFolder(path) ?? []))
 
 test('no kind of compute, data store or traffic routing imports another kind', () => {
   expect(KINDS).toEqual(expect.arrayContaining(['compute/ec2', 'data/rds-replica', 'traffic/arc']));
-  const wrong = sources().flatMap((source) => {
+  const wrong = listSources().flatMap((source) => {
     const own = findKind(source.path);
     return localImports(source)
       .filter((path) => own !== undefined && (findKind(path) ?? own) !== own)
@@ -76,7 +76,7 @@ const COMPARISON = new RegExp(
   ].join('|'),
   'g',
 );
-const countComparisons = (code: string): number => withoutComments(code).match(COMPARISON)?.length ?? 0;
+const countComparisons = (code: string): number => stripComments(code).match(COMPARISON)?.length ?? 0;
 
 /** The comparisons outside of the kinds' folders, by their reason, with their count in each file. */
 const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -145,7 +145,7 @@ test.each([
 });
 
 test('shared code does not branch on resource kinds outside the allowlist', () => {
-  const counts = sources()
+  const counts = listSources()
     .filter(({ path }) => /^(core|lambdas|infra|cli|client|statemachines)\//.test(path) && !findKind(path))
     .map(({ path, text }) => [path, countComparisons(text)] as const)
     .filter(([, count]) => count > 0);

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { expect, test } from 'vitest';
-import { localImports, sources } from './sources.ts';
+import { listSources, localImports } from './sources.ts';
 
 const MAX_EXCUSED_TESTS = 20;
 const MAX_FILES_PER_FOLDER = 40;
@@ -27,7 +27,7 @@ const EXCUSED: Readonly<Record<string, string>> = {
 };
 
 const IMPORTS = new Map(
-  sources()
+  listSources()
     .filter(({ path }) => /^test\/(core|lambdas)\//.test(path))
     .map((source) => [source.path, localImports(source)]),
 );

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 import { CORE_FILES, PARTS, PARTS_VARIABLE, QUICK_SCENARIOS, SHARDS } from '../runner/parts.ts';
 import { getSet } from '../runner/sets.ts';
-import { ROOT, sources } from './sources.ts';
+import { listSources, ROOT } from './sources.ts';
 
 const FILES = globSync('{simulator,test}/**/*.test.ts', { cwd: ROOT }).sort();
 const isScenarioFile = (file: string) => getSet(file) === 'scenarios';
@@ -46,7 +46,7 @@ test('npm test, the core and the shards together have each scenario test once', 
 });
 
 test('the tag `core` is used only in test/sim, because it has no effect elsewhere', () => {
-  const tagged = sources().filter(({ path, text }) => path.startsWith('test/') && /\btags:.*'core'/.test(text));
+  const tagged = listSources().filter(({ path, text }) => path.startsWith('test/') && /\btags:.*'core'/.test(text));
   expect(tagged.length).toBeGreaterThan(10);
   expect(tagged.map(({ path }) => path).filter((path) => !path.startsWith('test/sim/'))).toEqual([]);
 });

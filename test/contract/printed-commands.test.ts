@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { formatLogCommand, formatOverrideCommand } from '../../core/base/printed-commands.ts';
 import { blocksOf } from './markdown.ts';
-import { isTest, ROOT, sources, withoutComments } from './sources.ts';
+import { isTest, listSources, ROOT, stripComments } from './sources.ts';
 
 const PAGES = globSync(['README.md', 'muster.{yaml,schema.json}', 'docs/**/*.md', 'examples/**/*.{md,yaml}'], {
   cwd: ROOT,
@@ -23,7 +23,7 @@ const runInShell = (program: string, command: string): readonly string[] =>
 
 test('only one file of the product spells a command of CDK or of CloudWatch Logs', () => {
   const pattern = /npx cdk|\bcdk (deploy|bootstrap|destroy)|-c deployDuringOperation|aws logs /;
-  const spelling = sources().filter(({ path, text }) => !isTest(path) && pattern.test(withoutComments(text)));
+  const spelling = listSources().filter(({ path, text }) => !isTest(path) && pattern.test(stripComments(text)));
   expect(spelling.map(({ path }) => path)).toEqual(['core/base/printed-commands.ts']);
 });
 
@@ -46,7 +46,7 @@ test('no text advises an npx command that can download a stranger’s package', 
   );
   const files = [
     ...paths.map((path) => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })),
-    ...sources().filter(({ path }) => !isTest(path)),
+    ...listSources().filter(({ path }) => !isTest(path)),
   ];
   const pattern = /\bnpx\s+(?!--no-install |cdk\b|vitest )[\w$@-]\S*/g;
   expect(paths).toContain('examples/deploy-application.yaml');

@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+/** The repository's folder, with a slash at its end. */
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 export interface Source {
@@ -15,25 +16,22 @@ const FOLDERS = 'core,lambdas,client,statemachines,infra,simulator,sandbox,cli,s
 /** The simulator keeps its tests beside it, in folders of this name, too. */
 export const isTest = (path: string): boolean => /(^|\/)test\//.test(path);
 
-/** Every file that people write in TypeScript or JavaScript. */
-export function sources(): readonly Source[] {
+/** Lists every TypeScript and JavaScript file that people write, with its text. */
+export function listSources(): readonly Source[] {
   return globSync(`{${FOLDERS}}/**/*.{ts,cts,mts,js,cjs,mjs}`, { cwd: ROOT })
     .sort()
     .map((path) => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') }));
 }
 
-/**
- * The text without its comments, so that a rule about code is not broken by prose. Strings stay, and so do the lines'
- * numbers.
- */
-export function withoutComments(text: string): string {
+/** Removes comments, so that prose cannot break a rule about code. Strings and line numbers stay. */
+export function stripComments(text: string): string {
   const stringOrComment = /("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`)|\/\*[\s\S]*?\*\/|\/\/[^\n]*/g;
   return text.replace(stringOrComment, (found, string?: string) => string ?? found.replace(/[^\n]/g, ''));
 }
 
 /** Every module that a file names in an import, an export or a require. */
 export function imports(source: Source): readonly string[] {
-  const code = withoutComments(source.text);
+  const code = stripComments(source.text);
   const patterns = [
     /(?:^|\n)\s*(?:import|export)\b[^'"`;]*?\bfrom\s*['"]([^'"\n]+)['"]/g,
     /(?:^|\n)\s*import\s*['"]([^'"\n]+)['"]/g,

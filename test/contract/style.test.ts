@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { isTest, ROOT, sources, withoutComments } from './sources.ts';
+import { isTest, listSources, ROOT, stripComments } from './sources.ts';
 
-const all = sources();
+const all = listSources();
 
 /** Every line of ours that matches, as `file:line`. */
 function lines(pattern: RegExp, files = all, code = true): string[] {
   return files.flatMap(({ path, text }) =>
-    (code ? withoutComments(text) : text)
+    (code ? stripComments(text) : text)
       .split('\n')
       .flatMap((line, index) => (pattern.test(line) ? [`${path}:${index + 1} ${line.trim()}`] : [])),
   );
@@ -15,7 +15,7 @@ function lines(pattern: RegExp, files = all, code = true): string[] {
 
 test('no file is a barrel that only re-exports other files', () => {
   const barrels = all.filter(({ path, text }) => {
-    const statements = withoutComments(text)
+    const statements = stripComments(text)
       .split(';')
       .map((statement) => statement.trim())
       .filter((statement) => statement !== '');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { sources, withoutComments } from './sources.ts';
+import { listSources, stripComments } from './sources.ts';
 
 const STRING_PATTERN = /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
 
@@ -8,7 +8,7 @@ const COMMENT_LINE_PATTERN = /^\s*(\/\/|\/\*| \*).*$/gm;
 
 /** Returns the sentences that use a form of "hold". Ids and interpolated code do not count. */
 const listSentencesWithHold = (code: string): readonly string[] =>
-  (withoutComments(code.replace(COMMENT_LINE_PATTERN, '')).match(STRING_PATTERN) ?? []).filter((text) =>
+  (stripComments(code.replace(COMMENT_LINE_PATTERN, '')).match(STRING_PATTERN) ?? []).filter((text) =>
     /[a-z] (holds?|held|holding)[ .,:;'"`]/.test(text.replace(/\$\{[^}]*\}?/g, 'name')),
   );
 
@@ -18,6 +18,6 @@ test('the search finds "hold" in a sentence, but not in an id or a comment', () 
 
 test('messages say block, delay, keep, contain or remain true instead of "hold"', () => {
   // The hashes of stored reports cover the words in released/.
-  const files = sources().filter(({ path }) => /^(core|lambdas|client|cli)\/(?!.*\/released\/)/.test(path));
+  const files = listSources().filter(({ path }) => /^(core|lambdas|client|cli)\/(?!.*\/released\/)/.test(path));
   expect(files.flatMap(({ path, text }) => listSentencesWithHold(text).map((line) => `${path}: ${line}`))).toEqual([]);
 });

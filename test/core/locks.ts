@@ -1,6 +1,6 @@
 import type { NewEvent, PersonLock } from '../../core/engine/ledger/ledger.ts';
 import { listActiveLocks } from '../../core/engine/person-locks.ts';
-import { Streams } from './messages-world.ts';
+import { OperationStreams } from './messages-world.ts';
 
 const STREAM = 'lock#us-west-2#shop';
 
@@ -12,7 +12,7 @@ export const set = (by: string, reason: string): NewEvent => ({
 
 /** The locks that stand after these events, a minute apart. */
 export function locked(...events: readonly NewEvent[]): readonly PersonLock[] {
-  const streams = new Streams();
+  const streams = new OperationStreams();
   for (const event of events) streams.pass(60).append(STREAM, event);
   return listActiveLocks(streams.events(STREAM));
 }

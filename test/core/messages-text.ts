@@ -1,7 +1,7 @@
 import type { Block, Message, ModalView } from '../../core/engine/format/block-kit.ts';
 
-/** What a person reads of blocks, as plain lines: dates as their UTC fallback, buttons in brackets. */
-export function readable(shown: Message | ModalView): string {
+/** Renders a message or a dialog as the lines that a person reads. Dates are in UTC, and buttons in brackets. */
+export function renderAsText(shown: Message | ModalView): string {
   return shown.blocks
     .map(textOf)
     .join('\n')

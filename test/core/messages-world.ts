@@ -64,8 +64,10 @@ function configOf(yaml = YAML): Config {
   return parsed.value.config;
 }
 
-export const config = configOf();
-export const ID = 'promote-shop-20261120-2314-7f3a';
+/** A team of four people, and their application `shop` with two services. */
+export const TEAM_CONFIG = configOf();
+/** The id of the operation that `OperationStreams` records by default. */
+export const OPERATION_ID = 'promote-shop-20261120-2314-7f3a';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 
@@ -74,7 +76,8 @@ const WEST = 'arn:aws:rds:us-west-2:111122223333:cluster:shop-west';
 
 const DRAWN_AT = '2026-11-20T23:14:00.000Z';
 
-export interface Scene {
+/** How the observed application differs from the default, in which home is lost and the standby is ready. */
+export interface TopologyScene {
   readonly probes?: readonly Probe[];
   readonly parts?: Partial<HomePartVerdicts>;
   readonly verdict?: Topology['home']['verdict'];
@@ -85,7 +88,7 @@ export interface Scene {
 }
 
 /** Its probes in two looks; without any, everything is silent. */
-function homeIn({ probes, verdict, parts }: Scene): Topology['home'] {
+function homeIn({ probes, verdict, parts }: TopologyScene): Topology['home'] {
   if (parts !== undefined) return homeOf(parts, DRAWN_AT);
   if (probes === undefined && verdict !== undefined && verdict !== 'lost') return homeOf(HOMES[verdict], DRAWN_AT);
   const silent: readonly Probe[] = [
@@ -95,7 +98,7 @@ function homeIn({ probes, verdict, parts }: Scene): Topology['home'] {
   return evaluateHomeSamples([DRAWN_AT, '2026-11-20T23:14:08.000Z'].map((at) => ({ at, probes: probes ?? silent })));
 }
 
-export function topologyOf(scene: Scene = {}, cfg: Config = config): Topology {
+export function topologyOf(scene: TopologyScene = {}, cfg: Config = TEAM_CONFIG): Topology {
   const standby = scene.writer === 'standby';
   const services = (region: string, running: number): Topology['homeServices'] =>
     (cfg.applications['shop']?.services ?? []).map(({ name, active }) => {
@@ -130,7 +133,7 @@ export function topologyOf(scene: Scene = {}, cfg: Config = config): Topology {
   };
 }
 
-export function choicesOf(scene: Scene = {}, cfg: Config = config): readonly PlanChoice[] {
+export function choicesOf(scene: TopologyScene = {}, cfg: Config = TEAM_CONFIG): readonly PlanChoice[] {
   const app = cfg.applications['shop'];
   if (app === undefined) throw new Error('no shop');
   const wanted: readonly MethodChoice[] = ['proposed', 'switchover', 'failover'];
@@ -144,16 +147,16 @@ export function choicesOf(scene: Scene = {}, cfg: Config = config): readonly Pla
   return made.filter((c) => c === proposed || c.plan.database.method !== proposed?.plan.database.method);
 }
 
-/** Of every round here. */
+/** The nonce of every approval round here. A confirmation must carry it. */
 export const NONCE = '0b0c6f1e-7a30-4f0e-9d4e-0f9a2f6c1d10';
 
-/** One operation's streams, written event by event; time moves only when told. */
-export class Streams {
+/** Records one operation's ledger, event by event. Its clock moves only with `pass`. */
+export class OperationStreams {
   readonly id: string;
   readonly records = new Map<Stream, LedgerRecord[]>();
   #now_ms = Date.parse('2026-11-20T23:14:05.000Z');
 
-  constructor(id = ID) {
+  constructor(id = OPERATION_ID) {
     this.id = id;
   }
 
@@ -192,7 +195,7 @@ export class Streams {
         round: round?.round ?? 1,
         planHash: round?.planHash ?? '',
         identity,
-        slackUser: identity === null ? 'U0STRANGER' : (config.people[identity]?.slack[0] ?? 'U0OTHER'),
+        slackUser: identity === null ? 'U0STRANGER' : (TEAM_CONFIG.people[identity]?.slack[0] ?? 'U0OTHER'),
         choice,
         accepted: true,
         click: `${this.now}/${choice}/${identity}`,
@@ -210,7 +213,7 @@ export class Streams {
     if (beside !== undefined) this.append(`abort#us-west-2#${this.id}`, beside.event);
   }
 
-  draft(scene: Scene = {}, cfg: Config = config): this {
+  draft(scene: TopologyScene = {}, cfg: Config = TEAM_CONFIG): this {
     return this.op('operation-drafted', {
       kind: 'promote',
       application: 'shop',
@@ -272,12 +275,13 @@ export class Streams {
   }
 }
 
-/** A promote from the draft to the moment at which people are asked. */
-export const asked = (scene: Scene = {}): Streams => new Streams().draft(scene).pass(20).request().pass(3).ask();
+/** Records a promote up to its first approval round. */
+export const requestedPromote = (scene: TopologyScene = {}): OperationStreams =>
+  new OperationStreams().draft(scene).pass(20).request().pass(3).ask();
 
-/** ... approved, and the failover called. */
-export function underWay(scene: Scene = {}): Streams {
-  return asked(scene)
+/** Records an approved promote up to its call of the database's failover. */
+export function runningPromote(scene: TopologyScene = {}): OperationStreams {
+  return requestedPromote(scene)
     .pass(60)
     .approve()
     .pass(2)
@@ -294,9 +298,9 @@ export function underWay(scene: Scene = {}): Streams {
     });
 }
 
-/** ... and over, measured. */
-export function over(scene: Scene = {}, measured: Partial<Report> = {}): Streams {
-  return underWay(scene)
+/** Records a whole promote that succeeds. `measured` overrides fields of its report. */
+export function endedPromote(scene: TopologyScene = {}, measured: Partial<Report> = {}): OperationStreams {
+  return runningPromote(scene)
     .pass(200)
     .done('promote-database', 'the writer is in us-west-2')
     .start('scale-out')

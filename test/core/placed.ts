@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { HealthAnswer, Placement, RegionPlacement } from '../../core/plan/placement/placement.ts';
-import { HOME, later, STANDBY, shop } from './fixture.ts';
+import { getShop, HOME, STANDBY, timeAt } from './fixture.ts';
 
-/** The example with its `orders` as a worker service, and a cron. */
-export function withWorkers(app: ApplicationConfig = shop()): ApplicationConfig {
+/** Makes the application's `orders` a worker service, and adds the EventBridge rule `nightly`. */
+export function withWorkers(app: ApplicationConfig = getShop()): ApplicationConfig {
   const place = { name: 'nightly', bus: 'default' };
   return {
     ...app,
@@ -18,7 +18,8 @@ type Runs =
   | 'lost'
   | 'apis-silent';
 
-export interface Where {
+/** Where the writer and the users are, and which tasks and workers run in each region. */
+export interface WorkloadScene {
   /** Null while it moves. */
   readonly writer: string | null | 'unknown' | 'none';
   readonly hasNoFollower?: true;
@@ -28,12 +29,17 @@ export interface Where {
 }
 
 export const WORKING = { web: 6, orders: [3, 3], nightly: true } as const;
-export const AT_HOME: Where = { writer: HOME, users: [HOME] };
-export const AWAY: Where = { writer: STANDBY, users: [STANDBY] };
+/** The writer and the users are at home. */
+export const AT_HOME: WorkloadScene = { writer: HOME, users: [HOME] };
+/** The writer and the users are in the standby. */
+export const AWAY: WorkloadScene = { writer: STANDBY, users: [STANDBY] };
 
-/** A placement of shop. Unless told otherwise, both regions serve and neither runs a worker. */
-export function placed({ writer, hasNoFollower, users, home = {}, standby = {} }: Where, seconds = 5_000): Placement {
-  const at = later(seconds);
+/** Builds a placement with counts of tasks and workers. By default both regions serve, and neither runs a worker. */
+export function buildWorkloadPlacement(
+  { writer, hasNoFollower, users, home = {}, standby = {} }: WorkloadScene,
+  seconds = 5_000,
+): Placement {
+  const at = timeAt(seconds);
   const seen = <T>(value: T) => ({ known: true, value, at }) as const;
   const silent = { known: false, why: 'no answer', code: 'silent', at } as const;
   const region = (runs: Runs): RegionPlacement => {

@@ -5,7 +5,7 @@ import {
   type Placement,
   type RegionPlacement,
 } from '../../core/plan/placement/placement.ts';
-import { later } from './fixture.ts';
+import { timeAt } from './fixture.ts';
 
 export const HOME = 'us-east-1';
 export const STANDBY = 'us-west-2';
@@ -13,7 +13,8 @@ export const STANDBY = 'us-west-2';
 /** `lost`: nothing answers. `api-silent` and `api-throttled`: only the APIs fail. */
 type RegionState = HealthAnswer['result'] | 'lost' | 'page' | 'database-down' | 'api-silent' | 'api-throttled';
 
-export interface Scene {
+/** How a placement differs from that of a healthy application at home. */
+export interface PlacementScene {
   readonly seconds?: number;
   readonly home?: RegionState;
   readonly standby?: RegionState;
@@ -32,10 +33,12 @@ export interface Scene {
 const doorOf = (state: RegionState): HealthAnswer['result'] =>
   state === 'lost' ? 'silent' : state === 'failing' || state === 'fenced' || state === 'silent' ? state : 'ok';
 
-/** By default shop is at home and healthy. */
-export function placementOf(scene: Scene = {}): Placement {
+/**
+ * Builds what Muster observes of both regions' health, the writer and DNS. By default `shop` is at home and healthy.
+ */
+export function buildPlacement(scene: PlacementScene = {}): Placement {
   const { home = 'ok', standby = 'ok', writer = HOME, takesRemoteWrites = false, dns = [HOME] } = scene;
-  const at = later(scene.seconds ?? 0);
+  const at = timeAt(scene.seconds ?? 0);
   const timed = <T>(value: T) => ({ ...known(value), at });
   const noResolver = { ...unknown('no resolver answered'), at };
   const answer = (result: HealthAnswer['result']) =>
@@ -73,14 +76,15 @@ export function placementOf(scene: Scene = {}): Placement {
   };
 }
 
+/** Overrides fields of one region in a placement. */
 export const withRegion = (placement: Placement, region: string, change: Partial<RegionPlacement>): Placement => ({
   ...placement,
   regions: { ...placement.regions, [region]: { ...getRegionPlacement(placement, region), ...change } },
 });
 
-/** So many of ten checks pass in each region. */
-export function countedPlacement(homeCount: number, standbyCount: number, scene: Scene = {}): Placement {
-  const placement = placementOf(scene);
+/** Builds a placement in which so many of ten health checks pass in each region. */
+export function buildCountedPlacement(homeCount: number, standbyCount: number, scene: PlacementScene = {}): Placement {
+  const placement = buildPlacement(scene);
   const toDoor = (ok: number): Partial<RegionPlacement> => ({
     frontDoor: {
       ...known({ result: ok >= 5 ? 'ok' : 'failing', detail: `${ok} pass`, checks: { ok, of: 10 } }),

@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
+/** Runs a program, and returns its output. It rejects if the program fails. */
 export const execute = promisify(execFile);
 
 /** Prints a line of the scenario's story. */

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createSwitchObservationFormat, parseDriverAnswer } from '../../core/drivers/answers.ts';
 import type { SwitchAnswer } from '../../core/drivers/protocol.ts';
-import { type Call, fakeAws, no } from '../lambdas/aws.ts';
+import { clientError, type FakeAwsCall, fakeAws } from '../lambdas/aws.ts';
 
 const EXAMPLE_URL = new URL('../../examples/drivers/s3-access-point.mjs', import.meta.url).href;
 const { handler } = (await import(EXAMPLE_URL)) as { handler(event: object): Promise<SwitchAnswer> };
@@ -14,7 +14,7 @@ const toRoutes = (dials: Record<string, number>) => ({
   Routes: Object.entries(dials).map(([Region, TrafficDialPercentage]) => ({ Region, TrafficDialPercentage })),
 });
 const silence = (): Error => Object.assign(new Error('Request aborted'), { name: 'AbortError' });
-const listRegions = (calls: readonly Call[]): string[] => calls.map(({ region }) => region);
+const listRegions = (calls: readonly FakeAwsCall[]): string[] => calls.map(({ region }) => region);
 
 beforeEach(() => {
   vi.stubEnv('ACCESS_POINT_ARN', Mrap);
@@ -63,7 +63,7 @@ test('a driver outside the five control regions stops at the first one that resp
   vi.stubEnv('AWS_REGION', 'eu-central-1');
   const routes = toRoutes({ 'eu-west-1': 100, 'eu-central-1': 0 });
   const calls = fakeAws({
-    GetMultiRegionAccessPointRoutes: (_: object, { region }: Call) =>
+    GetMultiRegionAccessPointRoutes: (_: object, { region }: FakeAwsCall) =>
       region === HOME ? Promise.reject(silence()) : routes,
   });
   expect(await handler({ ...OBSERVE, regions: ['eu-west-1', 'eu-central-1'] })).toMatchObject({
@@ -77,8 +77,8 @@ test.each([
   ['after an earlier call timed out', [STANDBY], 'failing'],
 ])('the driver tries no further region if AWS refuses %s', async (_, silentRegions: string[], kind) => {
   const calls = fakeAws({
-    SubmitMultiRegionAccessPointRoutes: (_input: object, { region }: Call) =>
-      silentRegions.includes(region) ? Promise.reject(silence()) : no('AccessDenied'),
+    SubmitMultiRegionAccessPointRoutes: (_input: object, { region }: FakeAwsCall) =>
+      silentRegions.includes(region) ? Promise.reject(silence()) : clientError('AccessDenied'),
   });
   expect(await handler(SET)).toMatchObject({ error: { kind, detail: expect.stringContaining('AccessDenied') } });
   expect(calls).toHaveLength(silentRegions.length + 1);

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { fakeAws, no } from '../lambdas/aws.ts';
+import { clientError, fakeAws } from '../lambdas/aws.ts';
 
 vi.stubEnv('AWS_REGION', 'us-west-2');
 vi.stubEnv('TABLE', 'notes');
@@ -41,6 +41,6 @@ test('a note names the region that wrote it', async () => {
 });
 
 test.each(['GET', 'POST'])('a %s fails if DynamoDB refuses it', async (method) => {
-  fakeAws({ GetItem: no('AccessDeniedException'), PutItem: no('AccessDeniedException') });
+  fakeAws({ GetItem: clientError('AccessDeniedException'), PutItem: clientError('AccessDeniedException') });
   await expect(send(method)).rejects.toMatchObject({ name: 'AccessDeniedException' });
 });

@@ -7,14 +7,14 @@ import { checkDeploy } from '../../lambdas/features/deploy-check/check-deploy.ts
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
 import { type Asked, evaluate, list, type Statement } from '../../simulator/aws/policy-evaluator.ts';
-import { ID, opening, planned, START } from '../core/fixture.ts';
-import { type Answer, type Call, fakeAws, no } from '../lambdas/aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../lambdas/memory-ledger.ts';
+import { buildPlanAndFacts, listRequestEvents, OPERATION_ID, START_TIME } from '../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, type FakeAwsCall, fakeAws } from '../lambdas/aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../lambdas/memory-ledger.ts';
 import { tableOf } from '../lambdas/table.ts';
 import { rightsFor } from './call-rights.ts';
 import { knownOf, synthesize, type Template } from './template.ts';
 
-type Account = Readonly<Record<string, Answer>>;
+type Account = Readonly<Record<string, FakeAwsAnswer>>;
 
 const GUARD = 'muster-deploy-guard';
 const LEADING_KEYS = 'dynamodb:LeadingKeys';
@@ -25,10 +25,10 @@ const SERVICE_BY_ACTION: Readonly<Record<string, string>> = {
   BatchGetItem: 'dynamodb',
 };
 const EMPTY_ACCOUNT: Account = {
-  GetFunctionConfiguration: no('ResourceNotFoundException'),
-  ListExecutions: no('StateMachineDoesNotExist'),
-  Query: no('ResourceNotFoundException'),
-  BatchGetItem: no('ResourceNotFoundException'),
+  GetFunctionConfiguration: clientError('ResourceNotFoundException'),
+  ListExecutions: clientError('StateMachineDoesNotExist'),
+  Query: clientError('ResourceNotFoundException'),
+  BatchGetItem: clientError('ResourceNotFoundException'),
 };
 
 let config: Config;
@@ -40,7 +40,7 @@ beforeAll(async () => {
 }, 300_000);
 afterEach(() => void vi.restoreAllMocks());
 
-function listRights({ name, region, input }: Call, suppliesKeys: boolean): readonly Asked[] {
+function listRights({ name, region, input }: FakeAwsCall, suppliesKeys: boolean): readonly Asked[] {
   const call = { service: SERVICE_BY_ACTION[name], action: name, region, input, caller: { name: GUARD } };
   return rightsFor(call as CallRecord, knownOf(template)).map((asked) => {
     const { [LEADING_KEYS]: _, ...context } = asked.context;
@@ -51,9 +51,9 @@ function listRights({ name, region, input }: Call, suppliesKeys: boolean): reado
 /** Runs the deploy check with the real ledger client. IAM judges each call by the role before the account answers. */
 async function runUnderRole(account: Account, suppliesKeys: boolean, role = template.grantsOf(GUARD)) {
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  const answerIfAllowed = (input: never, call: Call): object => {
+  const answerIfAllowed = (input: never, call: FakeAwsCall): object => {
     if (listRights(call, suppliesKeys).some((asked) => !evaluate(role, asked).allowed))
-      return no('AccessDeniedException');
+      return clientError('AccessDeniedException');
     const answer = account[call.name];
     return typeof answer === 'function' ? answer(input, call) : (answer ?? expect.unreachable());
   };
@@ -67,10 +67,14 @@ async function runUnderRole(account: Account, suppliesKeys: boolean, role = temp
 }
 
 function createTableWithOperation(): Account {
-  const ledger = memoryLedger({ now: () => START });
-  const { plan, facts } = planned();
-  for (const { event } of opening(plan, facts)) ledger.put(ledger.op(ID), event);
-  ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
+  const ledger = createMemoryLedger({ now: () => START_TIME });
+  const { plan, facts } = buildPlanAndFacts();
+  for (const { event } of listRequestEvents(plan, facts)) ledger.put(ledger.op(OPERATION_ID), event);
+  ledger.put(ledger.app('shop'), {
+    type: 'operation-started',
+    by: 'ana',
+    data: { operation: OPERATION_ID, by: 'ana' },
+  });
   return tableOf(ledger);
 }
 
@@ -88,7 +92,7 @@ describe.each([
   ])('a deployment during an operation is refused if the receiver %s', async (_, account) => {
     expect(await runUnderRole({ ...account, ...createTableWithOperation() }, suppliesKeys)).toEqual({
       Status: 'FAILED',
-      Reason: expect.stringContaining(`deployDuringOperation=${ID}`),
+      Reason: expect.stringContaining(`deployDuringOperation=${OPERATION_ID}`),
     });
   });
 });

@@ -6,12 +6,12 @@ import type { Grant } from '../../infra/grants/grant.ts';
 import { ARN_STAND_INS } from '../../infra/grants/muster-resources.ts';
 import { getCrossAccountGrants, getFunctionGrants } from '../../infra/grants.ts';
 import { listPromoteRights } from '../../infra/promote-rights.ts';
-import { config, shop } from '../core/fixture.ts';
+import { buildTestConfig, getShop } from '../core/fixture.ts';
 
 const withSecret = (secret: string, more: Partial<ApplicationConfig> = {}): Config => ({
-  ...config(),
-  deployment: { ...config().deployment, resourcePrefix: 'prod-' },
-  applications: { shop: { ...shop(), ...more, verify: { ...shop().verify, headers: { secret } } } },
+  ...buildTestConfig(),
+  deployment: { ...buildTestConfig().deployment, resourcePrefix: 'prod-' },
+  applications: { shop: { ...getShop(), ...more, verify: { ...getShop().verify, headers: { secret } } } },
 });
 
 /** Returns the region and the name of each granted secret. */
@@ -33,7 +33,7 @@ test('only functions that call the application may read the secret with its HTTP
     'watch',
     'step-verify',
   ]);
-  expect(listSecretsOf('watch', config())).toEqual([]);
+  expect(listSecretsOf('watch', buildTestConfig())).toEqual([]);
 });
 
 test.each([

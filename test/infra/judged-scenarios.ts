@@ -28,7 +28,7 @@ const VARIED = [
   'two-accounts-one-person',
 ];
 
-/** The scenarios that no test gives to `play` of test/sim/runs.ts, which would judge their calls. */
+/** The scenarios that no test gives to `playListedScenario` of test/sim/runs.ts, which would judge their calls. */
 export const UNPLAYED_SCENARIOS: readonly Scenario[] = [
   ...LISTED.filter(({ name }) => VARIED.includes(name)),
   BLOG_DRILL_SCENARIO,

@@ -9,8 +9,8 @@ import { listLowered } from '../../sandbox/world/modes.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import type { Asked } from '../../simulator/aws/policy-evaluator.ts';
 import type { AssumedRole } from '../../simulator/wire.ts';
-import { ROOT, sources } from '../contract/sources.ts';
-import { rehearsed } from '../sim/rehearsed.ts';
+import { listSources, ROOT } from '../contract/sources.ts';
+import { rehearseOrThrow } from '../sim/rehearsed.ts';
 import { rightsFor, STAND_INS } from './call-rights.ts';
 
 /** The rights that one function needed in a run, each once. */
@@ -37,7 +37,7 @@ export async function recordedNeeds(scenario: Scenario): Promise<Recording> {
   const kept = await findRecording(scenario);
   if (kept !== undefined) return kept;
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  const { world } = await rehearsed({ scenario, seed: SEED, config, artifacts });
+  const { world } = await rehearseOrThrow({ scenario, seed: SEED, config, artifacts });
   return keepNeeds(scenario, config, artifacts, world);
 }
 
@@ -103,7 +103,7 @@ let sourcesDigest: string | undefined;
 function ofSources(): string {
   if (sourcesDigest !== undefined) return sourcesDigest;
   const hash = createHash('sha256');
-  for (const { path, text } of sources()) {
+  for (const { path, text } of listSources()) {
     if (/^(sandbox\/|core\/|test\/infra\/(recorded-calls|[\w-]+-rights|[\w-]+-scenario)\.ts$)/.test(path))
       hash.update(`${path}\n${text}`);
   }

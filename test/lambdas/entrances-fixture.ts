@@ -5,7 +5,7 @@ import { requireZone } from '../../core/base/config/traffic-zone.ts';
 export const API = 'api.example.org';
 
 /** Gives the application the further entrance api.example.org. */
-export function withApi(app: ApplicationConfig, change: Partial<Entrance> = {}): ApplicationConfig {
+export function withApiEntrance(app: ApplicationConfig, change: Partial<Entrance> = {}): ApplicationConfig {
   const buildTarget = (region: string) => ({ target: `api-1.${region}.elb.amazonaws.com`, zoneId: 'Z0ELB' });
   const api = {
     record: API,

@@ -16,19 +16,19 @@ import { VirtualClock } from '../../simulator/clock.ts';
 import { seeded } from '../../simulator/random.ts';
 import type { Message } from '../../simulator/slack/model.ts';
 import { createSlack as createWorkspace } from '../../simulator/slack/workspace.ts';
-import { config, ID, type Streams } from '../core/messages-world.ts';
+import { OPERATION_ID, type OperationStreams, TEAM_CONFIG } from '../core/messages-world.ts';
 
 /** The real drawing and the real Web API client against the simulated Slack, in virtual time. */
 export class NotifyWorld {
   readonly clock: VirtualClock;
-  readonly streams: Streams;
+  readonly streams: OperationStreams;
   readonly simulated;
   readonly memory = new Map<string, PublishedState>();
   readonly slack = createSlack('xoxb-sandbox-muster', undefined);
   /** Run before each ledger read: what happens meanwhile. */
   meanwhile: (stream: Stream) => void = () => undefined;
 
-  constructor(streams: Streams) {
+  constructor(streams: OperationStreams) {
     this.streams = streams;
     this.clock = new VirtualClock(Date.parse(streams.now));
     this.simulated = createWorkspace({ clock: this.clock, random: seeded('notify'), spec: sampleWorkspace() });
@@ -63,7 +63,7 @@ export class NotifyWorld {
 
   /** As the reconciler asks for it, without a new event. */
   async redraw(): Promise<void> {
-    await this.during(publishOperation(this.#drawing(this.memory), { id: ID }));
+    await this.during(publishOperation(this.#drawing(this.memory), { id: OPERATION_ID }));
   }
 
   async drawGroup(group: GroupRequest): Promise<void> {
@@ -72,7 +72,7 @@ export class NotifyWorld {
 
   /** As the stream tells of what people did with a finding. */
   async redrawFindings(): Promise<void> {
-    await this.during(redrawFindings(this.#drawing(new Map()), ID));
+    await this.during(redrawFindings(this.#drawing(new Map()), OPERATION_ID));
   }
 
   /** Several environments at once. */
@@ -83,8 +83,8 @@ export class NotifyWorld {
   /** As the stream tells of the newest events. */
   #news(): OperationUpdate {
     const newest = (kind: 'op' | 'vote'): number =>
-      (this.streams.records.get(`${kind}#us-west-2#${ID}`) ?? []).at(-1)?.event.seq ?? 0;
-    return { id: ID, newestCursor: { opSeq: newest('op'), voteSeq: newest('vote') } };
+      (this.streams.records.get(`${kind}#us-west-2#${OPERATION_ID}`) ?? []).at(-1)?.event.seq ?? 0;
+    return { id: OPERATION_ID, newestCursor: { opSeq: newest('op'), voteSeq: newest('vote') } };
   }
 
   #drawing(publishedCache: Map<string, PublishedState>): PublishDependencies {
@@ -92,7 +92,7 @@ export class NotifyWorld {
     return {
       ledger,
       slack,
-      config,
+      config: TEAM_CONFIG,
       getNow_ms: () => clock.now_ms(),
       sleep: (delay_ms) => clock.sleep(delay_ms),
       publishedCache,
@@ -129,7 +129,7 @@ export class NotifyWorld {
 
   view(): readonly (EventData['message-posted'] | EventData['thread-told'])[] {
     return this.streams
-      .events(`view#us-west-2#${ID}`)
+      .events(`view#us-west-2#${OPERATION_ID}`)
       .map((event) => event.data as EventData['message-posted'] | EventData['thread-told']);
   }
 

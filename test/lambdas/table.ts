@@ -1,6 +1,6 @@
 import type { Stream } from '../../core/base/streams.ts';
 import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
-import { type Answer, no } from './aws.ts';
+import { clientError, type FakeAwsAnswer } from './aws.ts';
 import type { MemoryLedger } from './memory-ledger.ts';
 
 interface Asked {
@@ -26,7 +26,7 @@ const itemOf = ({ event, body, mac }: LedgerRecord) => ({
 });
 
 /** The ledger in memory as DynamoDB and KMS answer for it, for a function that makes its own: what is written is in both. */
-export const tableOf = ({ streams }: MemoryLedger): Readonly<Record<string, Answer>> => ({
+export const tableOf = ({ streams }: MemoryLedger): Readonly<Record<string, FakeAwsAnswer>> => ({
   Query: ({ ExpressionAttributeValues, ScanIndexForward, Limit }: Asked) => {
     const next = Number(ExpressionAttributeValues[':next']?.N ?? 1);
     const known = streams.get(ExpressionAttributeValues[':stream'].S) ?? [];
@@ -52,7 +52,8 @@ export const tableOf = ({ streams }: MemoryLedger): Readonly<Record<string, Answ
     const record = { event: JSON.parse(body.S) as LedgerRecord['event'], body: body.S, mac: mac.S };
     const before = streams.get(stream.S) ?? [];
     const winner = before.find(({ event }) => event.seq === record.event.seq);
-    if (winner !== undefined) return Object.assign(no('ConditionalCheckFailedException'), { Item: itemOf(winner) });
+    if (winner !== undefined)
+      return Object.assign(clientError('ConditionalCheckFailedException'), { Item: itemOf(winner) });
     streams.set(stream.S, [...before, record]);
     return {};
   },

@@ -27,15 +27,16 @@ export interface Reply {
   readonly headers?: Readonly<Record<string, string | string[]>>;
 }
 
-export const net: Net = { resolve: () => undefined, ask: () => ({ status: 200 }), looked: [], sent: [] };
+/** The answers of resolvers and of the application, which a test sets, and the requests that they have received. */
+export const fakeNetwork: Net = { resolve: () => undefined, ask: () => ({ status: 200 }), looked: [], sent: [] };
 
 /** As `https.request`, as far as `ask` uses it. */
 function request(options: Sent, answer: (incoming: EventEmitter) => void) {
   const outgoing = new EventEmitter() as EventEmitter & { end(): void; destroy(error: Error): void };
   outgoing.destroy = (error) => void outgoing.emit('error', error);
   outgoing.end = () => {
-    net.sent.push(options);
-    const reply = net.ask(options);
+    fakeNetwork.sent.push(options);
+    const reply = fakeNetwork.ask(options);
     if (reply === 'silence') return;
     setImmediate(() => {
       if (reply instanceof Error) {
@@ -51,10 +52,13 @@ function request(options: Sent, answer: (incoming: EventEmitter) => void) {
   return outgoing;
 }
 
-/** DNS and HTTPS as `net` has them, until the test's mocks are restored. */
-export function connect(): void {
-  net.looked.length = 0;
-  net.sent.length = 0;
+/**
+ * Sends DNS queries and HTTPS requests to `fakeNetwork`, until the test's mocks are restored. It clears the recorded
+ * requests.
+ */
+export function stubNetwork(): void {
+  fakeNetwork.looked.length = 0;
+  fakeNetwork.sent.length = 0;
   vi.spyOn(https, 'request').mockImplementation(request as never);
   const servers = new WeakMap<object, string>();
   vi.spyOn(Resolver.prototype, 'setServers').mockImplementation(function (this: object, [server]: readonly string[]) {
@@ -63,8 +67,8 @@ export function connect(): void {
   const look = (type: 'A' | 'AAAA' | 'PTR') =>
     async function (this: object, name: string) {
       const resolver = servers.get(this) ?? '';
-      net.looked.push(`${resolver} ${name} ${type}`);
-      const found = net.resolve(resolver, name, type);
+      fakeNetwork.looked.push(`${resolver} ${name} ${type}`);
+      const found = fakeNetwork.resolve(resolver, name, type);
       if (found instanceof Error) throw found;
       if (found === undefined) throw Object.assign(new Error('queryA ENOTFOUND'), { code: 'ENOTFOUND' });
       return [...found];

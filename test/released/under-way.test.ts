@@ -9,8 +9,8 @@ import { parseStoredEvent } from '../../core/engine/ledger/stored.ts';
 import { loadConfigFile } from '../../infra/config-file.ts';
 import { runStep } from '../../lambdas/engine/runner/run.ts';
 import { promoteDatabase } from '../../lambdas/steps/promote-database/step.ts';
-import { database, members } from '../core/fixture.ts';
-import { ENVIRONMENT, memoryLedger } from '../lambdas/memory-ledger.ts';
+import { listMembers, observedDatabase } from '../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../lambdas/memory-ledger.ts';
 
 const OPERATION = 'promote-shop-20261120-0302-e6dd';
 const OP: Stream = `op#us-west-2#${OPERATION}`;
@@ -29,7 +29,7 @@ function leftAt(time: string) {
 
 /** Muster was deployed, and its first look shows `seen`. */
 async function goOn(time: string, seen: DatabaseObserved) {
-  const ledger = memoryLedger({ now: () => time, streams: leftAt(time), isGenuine: async () => true });
+  const ledger = createMemoryLedger({ now: () => time, streams: leftAt(time), isGenuine: async () => true });
   const called: unknown[] = [];
   const step = {
     ...promoteDatabase,
@@ -53,7 +53,7 @@ async function goOn(time: string, seen: DatabaseObserved) {
 }
 
 test('a plan approved before the upgrade is carried out, with one failover call', async () => {
-  const { status, called, told } = await goOn('2026-11-20T03:03:30.300Z', database());
+  const { status, called, told } = await goOn('2026-11-20T03:03:30.300Z', observedDatabase());
   expect([status, called.length]).toEqual(['again', 1]);
   expect(told).toMatchObject([
     { type: 'step-acting', v: 12, data: { act: { kind: 'move-writer', method: 'failover' } } },
@@ -63,8 +63,11 @@ test('a plan approved before the upgrade is carried out, with one failover call'
 
 test('a failover called before the upgrade is followed until it completes', async () => {
   const calledBefore = '2026-11-20T03:03:30.800Z';
-  expect(await goOn(calledBefore, database({ status: 'failing-over' }))).toMatchObject({ status: 'again', called: [] });
-  const { status, called, told } = await goOn(calledBefore, database({ members: members('standby') }));
+  expect(await goOn(calledBefore, observedDatabase({ status: 'failing-over' }))).toMatchObject({
+    status: 'again',
+    called: [],
+  });
+  const { status, called, told } = await goOn(calledBefore, observedDatabase({ members: listMembers('standby') }));
   expect([status, called]).toEqual(['done', []]);
   expect(told).toContainEqual(
     expect.objectContaining({

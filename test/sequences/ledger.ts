@@ -2,13 +2,13 @@ import { createStreamNames } from '../../core/base/streams.ts';
 import { type NewEvent, toEvents } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { foldUnlessUnchanged } from '../../lambdas/engine/fold-cache.ts';
-import { ID, STANDBY, START } from '../core/fixture.ts';
-import { type MemoryLedger, memoryLedger } from '../lambdas/memory-ledger.ts';
+import { OPERATION_ID, STANDBY, START_TIME } from '../core/fixture.ts';
+import { createMemoryLedger, type MemoryLedger } from '../lambdas/memory-ledger.ts';
 import type { World } from './world.ts';
 
-const START_MS = Date.parse(START);
+const START_MS = Date.parse(START_TIME);
 const NAMES = createStreamNames(STANDBY);
-export const STREAMS = { op: NAMES.op(ID), vote: NAMES.vote(ID), abort: NAMES.abort(ID) };
+export const STREAMS = { op: NAMES.op(OPERATION_ID), vote: NAMES.vote(OPERATION_ID), abort: NAMES.abort(OPERATION_ID) };
 
 export const getNow_ms = (world: World): number => START_MS + Math.round(world.now_s * 1000) + world.appendsInTick;
 export const getNow = (world: World): string => new Date(getNow_ms(world)).toISOString();
@@ -23,7 +23,7 @@ function traceEvent({ now_s, trace }: World, { type, data }: NewEvent): void {
 }
 
 export const openLedger = (world: World): MemoryLedger =>
-  memoryLedger({
+  createMemoryLedger({
     streams: world.streams,
     now: () => {
       world.appendsInTick += 1;
@@ -40,7 +40,7 @@ export function record(world: World, event: NewEvent, stream: keyof typeof STREA
 
 export function readOperation({ streams }: World): Operation {
   const read = (stream: keyof typeof STREAMS) => toEvents(streams.get(STREAMS[stream]));
-  const operation = foldUnlessUnchanged(ID, read('op'), read('vote'), read('abort'));
+  const operation = foldUnlessUnchanged(OPERATION_ID, read('op'), read('vote'), read('abort'));
   if (operation === undefined || operation instanceof Error)
     throw new Error('the ledger has no readable operation', { cause: operation });
 

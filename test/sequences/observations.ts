@@ -9,7 +9,7 @@ import type { FenceObservation, FenceState } from '../../core/engine/fence/obser
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import type { UsersObserved } from '../../core/plan/placement/users.ts';
 import type { OldRegionTaskState } from '../../lambdas/steps/promote-database/last-writes.ts';
-import { database, HOME, STANDBY, service, shop } from '../core/fixture.ts';
+import { getShop, HOME, observedDatabase, observedService, STANDBY } from '../core/fixture.ts';
 import { getNow, getNow_ms } from './ledger.ts';
 import {
   areHomeApisSilent,
@@ -33,14 +33,14 @@ function observeAurora(world: World): DatabaseObserved {
   const dataLossAllowed = world.effect?.canLose === true;
   const status = dataLossAllowed ? 'failing-over' : 'switching-over';
 
-  return database({
+  return observedDatabase({
     lag: point ? known({ lag_ms: point.value * 1000, age_s: point.age_s }) : unknown('CloudWatch fails'),
     ...(hasMoveBegun(world) && { status, failover: { status, dataLossAllowed } }),
   });
 }
 
 function observeReplica(world: World): DatabaseObserved {
-  const app = shop(world.config) as ReplicaApp;
+  const app = getShop(world.config) as ReplicaApp;
   const lagPoints = readLagPoints(world);
   const instance: RdsInstance = {
     DBInstanceArn: `arn:aws:rds:${STANDBY}:111122223333:db:shop-usw2`,
@@ -98,10 +98,10 @@ export function observeHomeTasks(world: World): OldRegionTaskState {
 export function observeHomeServices(world: World): FenceObservation {
   const desired = world.tasksStopAt_s === NEVER ? 1 : 0;
   const counts = { min: undefined, max: undefined, desired, running: areTasksRunning(world) ? 1 : 0 };
-  const services = shop(world.config).services.map(({ name }): FenceObservation['services'][number] =>
+  const services = getShop(world.config).services.map(({ name }): FenceObservation['services'][number] =>
     areHomeApisSilent(world)
       ? { ok: false, failure: { kind: 'silent', text: 'no answer' } }
-      : { ok: true, value: service({ name, region: HOME, ...counts }) },
+      : { ok: true, value: observedService({ name, region: HOME, ...counts }) },
   );
 
   return { listeners: [], services, workers: [] };

@@ -2,7 +2,7 @@ import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
 import type { VoteChoice } from '../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { Plan } from '../../core/plan/plan.ts';
-import { vote } from '../core/fixture.ts';
+import { castVote } from '../core/fixture.ts';
 import { readOperation, record } from './ledger.ts';
 import type { World } from './world.ts';
 
@@ -24,7 +24,7 @@ export function answerQuestion(world: World, choice: Extract<VoteChoice, 'approv
 
   const subject = { round: request.round, ...(choice === 'retry' && { step: 'promote-database' as const }) };
   for (const person of choice === 'approve' ? ['ana', 'bo'] : ['bo'])
-    record(world, vote(person, choice, world.now_s, request.plan, subject).event, 'vote');
+    record(world, castVote(person, choice, world.now_s, request.plan, subject).event, 'vote');
 
   if (choice !== 'approve') return;
   world.approvedAt_s = world.now_s;

@@ -7,7 +7,7 @@ import { isAwaitingLastWrites } from '../../lambdas/steps/promote-database/last-
 import { replanPromotion } from '../../lambdas/steps/promote-database/replan.ts';
 import { promoteDatabase } from '../../lambdas/steps/promote-database/step.ts';
 import { findFenceBreach } from '../../lambdas/steps/promote-database/unkept-fence.ts';
-import { ID, NONCE, topology } from '../core/fixture.ts';
+import { buildTopology, NONCE, OPERATION_ID } from '../core/fixture.ts';
 import { ENVIRONMENT } from '../lambdas/memory-ledger.ts';
 import { getNow_ms, openLedger, readOperation } from './ledger.ts';
 import {
@@ -71,7 +71,7 @@ const connectStep = (world: World, report: Report, crash: () => Promise<never>):
   ...promoteDatabase,
   checkUsersServed: async () => areUsersServed(world),
   replan: async (context) => {
-    const renewal = replanPromotion(context, topology(world.home, observeTopology(world)));
+    const renewal = replanPromotion(context, buildTopology(world.home, observeTopology(world)));
     if (!renewal.ok) return renewal;
 
     return { ok: true, value: { ...renewal.value, facts: { ...renewal.value.facts, users: observeUsers(world) } } };
@@ -114,7 +114,10 @@ async function pollStep(world: World, deps: StepDependencies, report: Report): P
       resolve('crashed');
       return new Promise(() => undefined);
     });
-    runStep(step, { operation: ID, step: 'promote-database' }, deps).then((result) => resolve(result.status), reject);
+    runStep(step, { operation: OPERATION_ID, step: 'promote-database' }, deps).then(
+      (result) => resolve(result.status),
+      reject,
+    );
   });
 
   const operation = readOperation(world);

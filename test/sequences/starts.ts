@@ -2,7 +2,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { createTerms } from '../../core/engine/approvals/terms.ts';
 import type { EventData } from '../../core/engine/ledger/ledger.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';
-import { config, later, opening, planned, shop, vote } from '../core/fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, castVote, getShop, listRequestEvents, timeAt } from '../core/fixture.ts';
 import { record } from './ledger.ts';
 import { observeFenceState, observeTopology, observeUsers } from './observations.ts';
 import { getPromisedLoss_s } from './people.ts';
@@ -65,14 +65,14 @@ const SCHEDULE = { name: 'shop-reminders', roleName: 'schedules/shop-reminders' 
 const JOB = { kind: 'schedule', name: 'reminders', home: SCHEDULE, standby: SCHEDULE };
 
 function createConfig({ isArmed, isReplica, worker }: Situation): Config {
-  const parsed = config(({ applications }) => {
+  const parsed = buildTestConfig(({ applications }) => {
     const { services, traffic } = applications.shop as { services: [object, object]; traffic: object };
     if (isArmed) Object.assign(applications.shop, { armed: {}, traffic: { ...traffic, homeCheckId: 'home' } });
     if (worker === 'service') Object.assign(services[1], { worker: true, idle: { min: 0, desired: 0, max: 2 } });
     if (worker === 'job') applications.shop['workers'] = [JOB];
   });
 
-  return isReplica ? { ...parsed, applications: { shop: withReplica(shop(parsed)) } } : parsed;
+  return isReplica ? { ...parsed, applications: { shop: withReplica(getShop(parsed)) } } : parsed;
 }
 
 /** Returns the world at the moment when `promote-database` is due. */
@@ -115,18 +115,23 @@ export function createWorld({ name, situation }: Start, trace?: World['trace']):
 }
 
 function approveMove(world: World): void {
-  const { armed } = shop(world.config);
+  const { armed } = getShop(world.config);
   const terms = createTerms(world.config, 'promote', 'shop');
-  const history = world.home === 'lost' && { since: { outage: later(-50), homeLost: later(-50) } };
-  const { plan, facts } = planned(world.home, { terms, topology: { ...observeTopology(world), ...history } });
+  const history = world.home === 'lost' && { since: { outage: timeAt(-50), homeLost: timeAt(-50) } };
+  const { plan, facts } = buildPlanAndFacts(world.home, { terms, topology: { ...observeTopology(world), ...history } });
 
-  for (const { event } of opening(plan, { ...facts, users: observeUsers(world) }, armed ? 'Muster' : 'ana', terms))
+  for (const { event } of listRequestEvents(
+    plan,
+    { ...facts, users: observeUsers(world) },
+    armed ? 'Muster' : 'ana',
+    terms,
+  ))
     record(world, event);
-  if (armed) record(world, { type: 'armed-announced', by: 'muster', data: { via: 'page', at: later(1) } });
+  if (armed) record(world, { type: 'armed-announced', by: 'muster', data: { via: 'page', at: timeAt(1) } });
   while (world.now_s < world.approvedAt_s) advanceWorld(world);
 
   const data = { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } } as const;
-  record(world, vote(armed ? 'Muster' : 'bo', armed ? 'armed' : 'approve', world.now_s, plan).event, 'vote');
+  record(world, castVote(armed ? 'Muster' : 'bo', armed ? 'armed' : 'approve', world.now_s, plan).event, 'vote');
   record(world, { type: 'approval-decided', by: 'muster', data });
   world.approvedLoss_s = armed ? Math.min(armed.maxLoss_s, plan.maxLoss_s ?? NEVER) : getPromisedLoss_s(plan);
 }

@@ -5,8 +5,8 @@ import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
 import { withoutModes } from '../../sandbox/world/modes.ts';
-import { rehearsed } from './rehearsed.ts';
-import { readText } from './small-file.ts';
+import { rehearseOrThrow } from './rehearsed.ts';
+import { parseConfigOrThrow } from './small-file.ts';
 
 /** `npm run test:configurations` rehearses 300 new files; each costs some seconds. */
 const RUNS = Number(process.env['RUNS'] ?? 6);
@@ -40,7 +40,7 @@ const PREVENTING = [
 
 /** Throws where a rule of every run is broken. */
 async function play(config: Config, scenario: Scenario, application: string): Promise<void> {
-  const { result } = await rehearsed({
+  const { result } = await rehearseOrThrow({
     scenario,
     seed: '1',
     ...(await loadScenarioDeployment(config, scenario, 'direct')),
@@ -57,7 +57,7 @@ async function play(config: Config, scenario: Scenario, application: string): Pr
 function rehearsing<T>(textOf: (drawn: T) => Promise<string>) {
   let failed: string | undefined;
   return async (drawn: T, nth: number): Promise<void> => {
-    const config = withoutModes(readText(await textOf(drawn)));
+    const config = withoutModes(parseConfigOrThrow(await textOf(drawn)));
     const names = Object.keys(config.applications);
     const application = names[nth % names.length] ?? '';
     for (const scenario of ownScenarios(config, application)) {

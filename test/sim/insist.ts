@@ -1,6 +1,6 @@
 import { ANA, BO, confirmRetry, isInTime, press, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { confirms, hasField, offers } from '../../sandbox/rehearsal/seen.ts';
-import { isQuiet, newestOperation, type Stage } from './world.ts';
+import { getNewestOperationId, isQuiet, type Stage } from './world.ts';
 
 /**
  * People who do what the screen tells them when something dies under their hands: they wait a little, look, and do it
@@ -25,7 +25,7 @@ export async function insistOnAsking(stage: Stage, reason = 'us-east-1 does not 
       }
       return false;
     });
-    if (asked) return newestOperation(world);
+    if (asked) return getNewestOperationId(world);
   }
   throw new Error('Ana gave up asking');
 }

@@ -7,7 +7,7 @@ import type { Json } from '../../simulator/slack/json.ts';
 import type { Message } from '../../simulator/slack/model.ts';
 import { actionPayload, actionRequest, buttonOf, type Told, toldBy } from './requests.ts';
 import { type Snapshot, snapshot } from './snapshot.ts';
-import { eventsOf, newestOperation, type Stage } from './world.ts';
+import { getNewestOperationId, listStreamEvents, type Stage } from './world.ts';
 
 /** An operation that waits for a second vote, and its message in the channel. */
 export interface Pending {
@@ -25,7 +25,7 @@ export async function askedFor(stage: Stage, reason = 'us-east-1 does not answer
   // The pre-warm has been called for by now.
   await stage.pass(10);
   const { channel } = stage.config.slack;
-  const operation = newestOperation(stage.world);
+  const operation = getNewestOperationId(stage.world);
   const request = (): Message => {
     const found = stage.world.slack.workspace.messages
       .in(channel)
@@ -80,7 +80,7 @@ export function filled(world: World, user: string, fields: Readonly<Record<strin
 
 type Vote = EventData['vote'];
 export const votesOf = ({ stage, operation }: Pending): readonly Vote[] =>
-  eventsOf(stage.world, stage.world.streams.vote(operation)).flatMap((event) =>
+  listStreamEvents(stage.world, stage.world.streams.vote(operation)).flatMap((event) =>
     event.type === 'vote' ? [event.data] : [],
   );
 
@@ -101,7 +101,7 @@ interface Facts extends Omit<Snapshot, 'ledger' | 'mutations'> {
 
 async function factsOf({ stage }: Pending): Promise<Facts> {
   const { ledger, mutations: _, ...rest } = await snapshot(stage.world);
-  const streams = Object.keys(ledger).flatMap((stream) => eventsOf(stage.world, stream));
+  const streams = Object.keys(ledger).flatMap((stream) => listStreamEvents(stage.world, stream));
   const events = streams.filter((event) => !BY_TIME.includes(event.type)).map((event) => JSON.stringify(event));
   return { ...rest, events };
 }

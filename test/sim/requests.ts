@@ -97,8 +97,8 @@ export async function toldBy(
   return { ephemeral, notices, dialog, refusal, all: [...ephemeral, ...notices, dialog].join('\n') };
 }
 
-/** Types a line as Slack would deliver it for any account, also of guests and deactivated people. */
-export const typed = (stage: Stage, user: string, line: string): Promise<Told> =>
+/** Types a command as any Slack account, also a guest's or a deactivated one. Returns what that person is told. */
+export const typeCommand = (stage: Stage, user: string, line: string): Promise<Told> =>
   toldBy(stage, user, () => stage.world.client.command(user, stage.config.slack.channel, line));
 
 /** Runs `action` and holds the whole world against what it was before. */

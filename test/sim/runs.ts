@@ -8,7 +8,7 @@ import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sa
 import type { World } from '../../sandbox/world/world.ts';
 import { expectCallsAllowed } from '../infra/denied-calls.ts';
 import { keepNeeds, SEED } from '../infra/recorded-calls.ts';
-import { rehearsed } from './rehearsed.ts';
+import { rehearseOrThrow } from './rehearsed.ts';
 
 /** How a scenario must end. */
 export interface ExpectedRun {
@@ -43,7 +43,7 @@ export interface Run {
  * Plays a listed scenario, and judges its calls against the deployed policies. There is no HTTP between Muster and AWS:
  * both-ways.test.ts plays with it and demands the same run.
  */
-export async function play(name: string, seed = '1'): Promise<Run> {
+export async function playListedScenario(name: string, seed = '1'): Promise<Run> {
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const run = await playScenario(scenario, seed);
@@ -51,12 +51,12 @@ export async function play(name: string, seed = '1'): Promise<Run> {
   return run;
 }
 
-/** One that is in no list. */
+/** Plays a scenario that a test has written itself, with the example's configuration. */
 export async function playScenario(scenario: Scenario, seed: string): Promise<Run & LoadedDeployment> {
   const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const app = loaded.config.applications[scenario.application];
   if (app === undefined) throw new Error(`there is no application ${scenario.application}`);
-  return { ...(await rehearsed({ scenario, seed, ...loaded })), ...loaded, app };
+  return { ...(await rehearseOrThrow({ scenario, seed, ...loaded })), ...loaded, app };
 }
 
 /** That the run ended as its row says, and what must hold in every run. `late_s`: so much more than the bound it may take. */
@@ -83,8 +83,8 @@ export function expectRun(row: ExpectedRun, run: Run, late_s = 0): void {
 }
 
 /**
- * One test for each row: the run ends as the row says, and so do `more`, by scenario, and `every` demand. The first row stands
- * for its theme in the core of CI.
+ * Declares a test for each row, which plays its scenario and expects the row's ending. `more` adds expectations by
+ * scenario, and `every` for all of them. The core of CI plays the first row.
  */
 export function playRows(
   rows: readonly ExpectedRun[],
@@ -92,7 +92,7 @@ export function playRows(
   every: (run: Run) => void = () => undefined,
 ): void {
   const judge = async (row: ExpectedRun): Promise<void> => {
-    const run = await play(row.scenario);
+    const run = await playListedScenario(row.scenario);
     expectRun(row, run);
     await more[row.scenario]?.(run);
     every(run);
@@ -178,10 +178,10 @@ function expectSwift({ overhead_s, lowerBound_s }: RehearsalResult, late_s: numb
   expect(overhead_s, `with a lower bound of ${lowerBound_s} s`).toBeLessThanOrEqual(0.05 * lowerBound_s + 5 + late_s);
 }
 
-/** Capacity of a region at the end, by service. */
-export const capacity = ({ result }: Run, region: string): Readonly<Record<string, number>> =>
+/** Returns the desired count of each service in a region, at the run's end. */
+export const getCapacity = ({ result }: Run, region: string): Readonly<Record<string, number>> =>
   Object.fromEntries(result.world.services.filter((s) => s.region === region).map((s) => [s.service, s.desired]));
 
-/** How many of Muster's calls of this action were answered so. */
-export const calls = ({ result }: Run, action: string, outcome: string): number =>
+/** Counts Muster's calls of an action that had this outcome. */
+export const countCalls = ({ result }: Run, action: string, outcome: string): number =>
   result.calls.filter((call) => call.action === action && call.outcome === outcome).length;

@@ -42,8 +42,8 @@ const FILE = {
   approvals: {},
 };
 
-/** Reads `muster.yaml` as the commands do. Throws with every problem in words. */
-export function readText(text: string): Config {
+/** Parses the text of a `muster.yaml`, and throws with all of its problems. */
+export function parseConfigOrThrow(text: string): Config {
   const result = parseConfig(text);
   if (result.ok) return result.value.config;
   throw new Error(`${result.failure.map((problem) => formatConfigProblem(problem)).join('\n')}\n\n${text}`);
@@ -51,4 +51,4 @@ export function readText(text: string): Config {
 
 /** A file with this one application, and with other keys beside it. */
 export const fileOf = (till: object = TILL, more: object = {}): Config =>
-  readText(stringify({ ...FILE, applications: { till }, ...more }, { aliasDuplicateObjects: false }));
+  parseConfigOrThrow(stringify({ ...FILE, applications: { till }, ...more }, { aliasDuplicateObjects: false }));

@@ -40,9 +40,9 @@ async function changed(base: Config, change: (config: Config) => Config) {
 }
 
 /**
- * `change`: how the configuration differs from the example; the bundles carry it. `allows`: which rules of every run the
- * test breaks on purpose; any other that is broken fails it at once. `at`: when the world begins, and whether its users and
- * schedules are still, or the watch runs, and how it differs at the start.
+ * Creates a warmed-up world that a test plays step by step. `change` edits the example's configuration. A broken
+ * invariant fails the test at once, unless `allows` names it. `at` says when the world begins, how it differs, and
+ * what runs in it.
  */
 export async function setStage(
   seed: string,
@@ -115,15 +115,16 @@ function watchWorld(world: World, clock: VirtualClock, allows: readonly Allowanc
   return { play, until };
 }
 
-/** The operation that was drafted last. */
-export function newestOperation(world: World): string {
+/** Returns the id of the operation that was drafted last. */
+export function getNewestOperationId(world: World): string {
   const at = (id: string): string => world.ledger().get(world.streams.op(id))?.[0]?.event.at ?? '';
   const [newest] = [...world.operationIds()].sort((a, b) => at(b).localeCompare(at(a)));
   if (newest === undefined) throw new Error('the ledger has no operation');
   return newest;
 }
 
-export function eventsOf(world: World, stream: string): readonly LedgerEvent[] {
+/** Lists the events of one stream of the ledger. */
+export function listStreamEvents(world: World, stream: string): readonly LedgerEvent[] {
   return (world.ledger().get(stream) ?? []).map((record) => record.event);
 }
 

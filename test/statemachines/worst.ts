@@ -47,11 +47,11 @@ import { verify } from '../../lambdas/steps/verify/step.ts';
 import { failed, ok, START_MS, world as simulated } from '../../simulator/stepfunctions/test/world.ts';
 import { compileStateMachine } from '../../statemachines/compile.ts';
 import { FAILOVER } from '../core/acts.ts';
-import { config, ID, opening, planned } from '../core/fixture.ts';
-import { plannedHome } from '../core/way-home.ts';
+import { buildPlanAndFacts, buildTestConfig, listRequestEvents, OPERATION_ID } from '../core/fixture.ts';
+import { buildFailbackPlanAndFacts } from '../core/way-home.ts';
 import { fakeAws } from '../lambdas/aws.ts';
 import { ENVIRONMENT } from '../lambdas/memory-ledger.ts';
-import { connect, net } from '../lambdas/web.ts';
+import { fakeNetwork, stubNetwork } from '../lambdas/web.ts';
 
 /** The conditions of an operation for a whole day. */
 export interface Day {
@@ -114,7 +114,7 @@ const machineOf = (kind: 'promote' | 'failback'): object =>
  * a step sees is made up. The execution's history is what is asked for.
  */
 export async function play(day: Day) {
-  const configured = config((raw) => {
+  const configured = buildTestConfig((raw) => {
     if (day.isAskedLong === true) {
       const { promote } = raw['approvals'] as Record<string, object>;
       Object.assign(promote ?? {}, { expires_minutes: LONGEST_MINUTES });
@@ -122,7 +122,8 @@ export async function play(day: Day) {
     delete raw['paging'];
   });
   const terms = createTerms(configured, day.isWayHome === true ? 'failback' : 'promote', 'shop');
-  const from = day.isWayHome === true ? plannedHome({}, terms.app, terms) : planned('lost', { terms });
+  const from =
+    day.isWayHome === true ? buildFailbackPlanAndFacts({}, terms.app, terms) : buildPlanAndFacts('lost', { terms });
   const streams = new Map<string, LedgerRecord[]>();
   const sfn = simulated(({ functionName, payload }) => invoke(functionName, payload as StepInput));
   const now_ms = (): number => sfn.clock.now_ms();
@@ -151,10 +152,12 @@ export async function play(day: Day) {
   };
   let folded: { readonly key: string; readonly operation: Operation } | undefined;
   const operation = (): Operation => {
-    const key = [names.op(ID), names.vote(ID)].map((one) => read(one).length).join(' ');
+    const key = [names.op(OPERATION_ID), names.vote(OPERATION_ID)].map((one) => read(one).length).join(' ');
     if (folded?.key === key) return folded.operation;
-    const events = [names.op(ID), names.vote(ID), names.abort(ID)].map((one) => read(one).map(({ event }) => event));
-    const found = foldUnlessUnchanged(ID, events[0] ?? [], events[1] ?? [], events[2] ?? []);
+    const events = [names.op(OPERATION_ID), names.vote(OPERATION_ID), names.abort(OPERATION_ID)].map((one) =>
+      read(one).map(({ event }) => event),
+    );
+    const found = foldUnlessUnchanged(OPERATION_ID, events[0] ?? [], events[1] ?? [], events[2] ?? []);
     if (found instanceof Error) throw found;
     if (found === undefined) throw new Error('nothing was drafted');
     folded = { key, operation: found };
@@ -172,16 +175,17 @@ export async function play(day: Day) {
   };
 
   // Drafted and requested; the machine asks. Behind the point of no return people are waited for without an end.
-  for (const { event } of opening(from.plan, from.facts, 'ana', terms).slice(0, 2)) put(names.op(ID), event);
-  put(names.abort(ID), {
+  for (const { event } of listRequestEvents(from.plan, from.facts, 'ana', terms).slice(0, 2))
+    put(names.op(OPERATION_ID), event);
+  put(names.abort(OPERATION_ID), {
     type: 'no-return',
     by: 'step:promote-database',
     data: { step: 'promote-database', act: FAILOVER, how: 'called' },
   });
   // Nothing else answers: neither AWS nor a resolver.
   fakeAws({ SendTaskSuccess: (input: object) => sfn.call('SendTaskSuccess', input) });
-  net.resolve = () => new Error('no resolver answers');
-  connect();
+  fakeNetwork.resolve = () => new Error('no resolver answers');
+  stubNetwork();
   // What waits without the runner waits in the machine's time, too. A spy would keep each of the many calls.
   vi.stubGlobal('setTimeout', (run: () => void, delay_ms = 0) => sfn.clock.after(delay_ms, run));
 
@@ -240,7 +244,7 @@ export async function play(day: Day) {
   let pressed = 0;
   const press = (by: string, choice: 'approve' | 'extend' | 'retry', of: Operation, step?: StepId): void => {
     const round = getCurrentRound(of);
-    put(names.vote(ID), {
+    put(names.vote(OPERATION_ID), {
       type: 'vote',
       by,
       data: {
@@ -282,13 +286,17 @@ export async function play(day: Day) {
   // The reconciler writes as seldom as it may, because each event costs this test time.
   const reconcile = (): void => {
     if (findUnsettledInterruption(operation(), new Date(now_ms() + 10_000).toISOString()) !== undefined)
-      put(names.op(ID), { type: 'reconciler-ran', by: 'muster:reconciler', data: { observedAt: iso() } });
+      put(names.op(OPERATION_ID), { type: 'reconciler-ran', by: 'muster:reconciler', data: { observedAt: iso() } });
     sfn.clock.after(10_000, reconcile);
   };
   reconcile();
 
   const report = await sfn.settle(
-    sfn.start(machineOf(from.plan.kind === 'failback' ? 'failback' : 'promote'), { operation: ID }, ID),
+    sfn.start(
+      machineOf(from.plan.kind === 'failback' ? 'failback' : 'promote'),
+      { operation: OPERATION_ID },
+      OPERATION_ID,
+    ),
     300_000_000,
   );
   const resumptions = operation().notes.filter(({ note }) => note.kind === 'pause-ended');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { PROMOTE_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
-import { rehearsed } from '../../../test/sim/rehearsed.ts';
+import { rehearseOrThrow } from '../../../test/sim/rehearsed.ts';
 import { bundleOf } from '../bundle.ts';
 import type { Context } from '../context.ts';
 import { handler } from './function-world.ts';
@@ -117,7 +117,7 @@ describe('Muster’s bundles', () => {
       expect(Object.keys(untouched).length).toBeGreaterThan(500);
       const scenario = PROMOTE_SCENARIOS.find(({ name }) => name === 'home-region-lost');
       if (scenario === undefined) throw new Error('the scenario is gone');
-      const { world } = await rehearsed({
+      const { world } = await rehearseOrThrow({
         scenario,
         seed: '1',
         ...(await loadScenarioDeployment(await loadConfigOrExample(), scenario, way)),

@@ -13,7 +13,7 @@ import {
   site,
   writer,
 } from '../discover/accounts.ts';
-import { alias, balancer, HOME, host, listener, type Part, STANDBY } from '../terraform-shapes.ts';
+import { aliasRecord, balancer, getBalancerHost, HOME, listener, type Part, STANDBY } from '../terraform-shapes.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -86,7 +86,10 @@ test.each<[string, boolean, Part[]]>([
 });
 
 test('an entrance without a standby or a name has its own finding, and the others are still checked', async () => {
-  const lone = [...site(HOME, 'blog', { DB: writer('orders') }), alias('blog.desk.example', host(HOME, 'blog'))];
+  const lone = [
+    ...site(HOME, 'blog', { DB: writer('orders') }),
+    aliasRecord('blog.desk.example', getBalancerHost(HOME, 'blog')),
+  ];
   const nameless = entrance('pay').slice(0, -1);
   expect(
     await readSubjects(...globalCluster('orders'), ...lone, ...nameless, ...entrance('www'), ...entrance('api')),

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseSubjects, toFileGap } from '../../../cli/audit/subjects.ts';
-import { STANDBY, YAML } from '../../core/fixture.ts';
+import { EXAMPLE_YAML, STANDBY } from '../../core/fixture.ts';
 
 test('the audit accepts a standby region that has no Lambda function URLs', () => {
-  const { subjects, errors } = parseSubjects(YAML.replaceAll(STANDBY, 'eu-central-2'), {
+  const { subjects, errors } = parseSubjects(EXAMPLE_YAML.replaceAll(STANDBY, 'eu-central-2'), {
     isDiscovered: false,
     listGaps: (keys) => keys.map((key) => toFileGap(key, '')),
   });

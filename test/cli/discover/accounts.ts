@@ -5,12 +5,12 @@ import { draftApplications } from '../../../cli/discover/draft.ts';
 import type { Inventory } from '../../../cli/discover/inventory.ts';
 import { readTerraform } from '../../../cli/discover/terraform/terraform.ts';
 import {
-  alias,
+  aliasRecord,
   arn,
   balancer,
   elb,
+  getBalancerHost,
   HOME,
-  host,
   inBoth,
   listener,
   type Part,
@@ -77,14 +77,14 @@ export const site = (
 export const app = (home: Variables = {}, standby: Variables = {}): Part[] => [
   ...site(HOME, 'acme', home),
   ...site(STANDBY, 'acme', standby),
-  alias('app.desk.example', host(HOME, 'acme')),
+  aliasRecord('app.desk.example', getBalancerHost(HOME, 'acme')),
 ];
 
 /** A load balancer in both regions with the name NAME.desk.example, whose tasks at home name a database. */
 export const entrance = (name: string, DB = writer('orders'), options = {}): Part[] => [
   ...site(HOME, name, { DB }, options),
   ...site(STANDBY, name, {}, options),
-  alias(`${name}.desk.example`, host(HOME, name)),
+  aliasRecord(`${name}.desk.example`, getBalancerHost(HOME, name)),
 ];
 
 /** Returns what discovery finds in an account that has exactly these resources. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alias, arn, cname, draft, HOME, host, type Part } from '../terraform-shapes.ts';
+import { aliasRecord, arn, cname, draft, getBalancerHost, HOME, type Part } from '../terraform-shapes.ts';
 import { app, discover, endpoint, globalCluster, instance, replicated, site, task, writer } from './accounts.ts';
 
 const choose = async (...parts: readonly Part[]): Promise<readonly string[]> =>
@@ -61,7 +61,7 @@ test.each<[string, Part[], string]>([
 });
 
 test('a stage is named after its host, and leaves production its name and its database', async () => {
-  const staging = [...site(HOME, 'stage'), alias('app.staging.desk.example', host(HOME, 'stage'))];
+  const staging = [...site(HOME, 'stage'), aliasRecord('app.staging.desk.example', getBalancerHost(HOME, 'stage'))];
   expect(await choose(...staging, ...replicated('app-staging-db'), ...app(), ...replicated('acme-db'))).toEqual([
     'app-staging: app-staging-db by name',
     'app: acme-db by name',

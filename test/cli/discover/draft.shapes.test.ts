@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { UNMOVED_TYPES } from '../../../cli/discover/unmoved-types.ts';
 import {
-  alias,
+  aliasRecord,
   arn,
   aurora,
   balancer,
@@ -12,8 +12,8 @@ import {
   draftJson,
   elb,
   failover,
+  getBalancerHost,
   HOME,
-  host,
   inBoth,
   listener,
   type Part,
@@ -37,10 +37,10 @@ describe('DNS names that point to other names', () => {
   ])('discover drafts the failover record that points to the regional names %s and %s', async (one, other) => {
     const { apps, open } = await draft(
       ...DESK,
-      alias(one, host(HOME)),
-      alias(other, host(STANDBY)),
-      alias('application', own(one).target, failover('PRIMARY')),
-      alias('application', own(other).target, failover('SECONDARY')),
+      aliasRecord(one, getBalancerHost(HOME)),
+      aliasRecord(other, getBalancerHost(STANDBY)),
+      aliasRecord('application', own(one).target, failover('PRIMARY')),
+      aliasRecord('application', own(other).target, failover('SECONDARY')),
     );
     expect(open).toEqual([]);
     expect(apps).toMatchObject([
@@ -52,8 +52,8 @@ describe('DNS names that point to other names', () => {
   test('discover targets the standby’s regional DNS name if a CNAME points to home’s', async () => {
     const { apps } = await draft(
       ...DESK,
-      alias('app-euw1', host(HOME)),
-      alias('app-euc1', host(STANDBY)),
+      aliasRecord('app-euw1', getBalancerHost(HOME)),
+      aliasRecord('app-euc1', getBalancerHost(STANDBY)),
       cname('app', 'app-euw1.desk.example'),
     );
     expect(apps).toMatchObject([
@@ -65,8 +65,8 @@ describe('DNS names that point to other names', () => {
     const { apps } = await draft(
       ...DESK,
       cname('help', 'router.desk.example'),
-      alias('router', host(HOME), weighted(100)),
-      alias('router', host(STANDBY), weighted(0)),
+      aliasRecord('router', getBalancerHost(HOME), weighted(100)),
+      aliasRecord('router', getBalancerHost(STANDBY), weighted(0)),
     );
     expect(apps).toMatchObject([
       {
@@ -77,21 +77,34 @@ describe('DNS names that point to other names', () => {
   });
 
   test('discover omits a DNS name that points only to the standby', async () => {
-    const { apps, notes } = await draft(...DESK, alias('app', host(HOME)), alias('spare', host(STANDBY)));
+    const { apps, notes } = await draft(
+      ...DESK,
+      aliasRecord('app', getBalancerHost(HOME)),
+      aliasRecord('spare', getBalancerHost(STANDBY)),
+    );
     expect(apps[0]?.['traffic']).not.toHaveProperty('names');
     expect(notes).toMatch(/spare\.desk\.example .* is not moved/);
   });
 
   test('discover leaves a placeholder for traffic.record if only regional names reach the application', async () => {
     const loop = [cname('a', 'b.desk.example'), cname('b', 'a.desk.example')];
-    const { open } = await draft(...DESK, ...loop, alias('app-euw1', host(HOME)), alias('app-euc1', host(STANDBY)));
+    const { open } = await draft(
+      ...DESK,
+      ...loop,
+      aliasRecord('app-euw1', getBalancerHost(HOME)),
+      aliasRecord('app-euc1', getBalancerHost(STANDBY)),
+    );
     expect(open).toContain('applications.desk.traffic.record');
   });
 
   test.each(['*', '\\052'])(
     'discover picks an unused host name for the health endpoint of the wildcard record %s',
     async (name) => {
-      const { apps, open } = await draft(...DESK, alias(name, host(HOME)), cname('www', 'pages.example.net'));
+      const { apps, open } = await draft(
+        ...DESK,
+        aliasRecord(name, getBalancerHost(HOME)),
+        cname('www', 'pages.example.net'),
+      );
       expect(open).toEqual([]);
       expect(apps).toMatchObject([
         { traffic: { record: '*.desk.example' }, verify: { healthUrl: 'https://app.desk.example/up' } },
@@ -108,14 +121,17 @@ describe('record sets that route to both regions', () => {
     ['latency', latency(HOME), latency(STANDBY)],
     ['weighted', weighted(70), weighted(30)],
   ])('discover drafts `serves: both` for %s record sets that route to both regions', async (routing, home, standby) => {
-    const standbySet = alias('app', host(STANDBY), { ...standby, health_check_id: standbyCheckId });
-    const { apps, open } = await draft(...DESK, alias('app', host(HOME), home), standbySet);
+    const standbySet = aliasRecord('app', getBalancerHost(STANDBY), { ...standby, health_check_id: standbyCheckId });
+    const { apps, open } = await draft(...DESK, aliasRecord('app', getBalancerHost(HOME), home), standbySet);
     expect(open).toEqual([]);
     expect(apps).toMatchObject([{ serves: 'both', traffic: { routing, standbyCheckId } }]);
   });
 
   test('discover leaves a placeholder for standbyCheckId if the standby’s record has no health check', async () => {
-    const { open } = await draft(...DESK, ...[HOME, STANDBY].map((one) => alias('app', host(one), latency(one))));
+    const { open } = await draft(
+      ...DESK,
+      ...[HOME, STANDBY].map((one) => aliasRecord('app', getBalancerHost(one), latency(one))),
+    );
     expect(open).toEqual(['applications.app.traffic.standbyCheckId']);
   });
 });
@@ -169,18 +185,26 @@ describe('global entry points', () => {
         origin_group: origins.length > 1 ? [{}] : [],
       },
     ],
-    alias('desk.example', 'd1.cloudfront.net'),
+    aliasRecord('desk.example', 'd1.cloudfront.net'),
   ];
 
   test('discover drafts CloudFront’s origin record as the record to move', async () => {
-    const { text, apps, notes } = await draft(...DESK, ...site(['origin.desk.example']), alias('origin', host(HOME)));
+    const { text, apps, notes } = await draft(
+      ...DESK,
+      ...site(['origin.desk.example']),
+      aliasRecord('origin', getBalancerHost(HOME)),
+    );
     expect(text).toMatch(/^ {2}desk:$/m);
     expect(apps).toMatchObject([{ traffic: { record: 'origin.desk.example' } }]);
     expect(notes).toContain('Muster moves its origin origin.desk.example');
   });
 
   test('discover notes that Muster cannot move a distribution whose origins are load balancers', async () => {
-    const { apps, notes } = await draft(...DESK, ...site([host(HOME), host(STANDBY)]), alias('admin', host(HOME)));
+    const { apps, notes } = await draft(
+      ...DESK,
+      ...site([getBalancerHost(HOME), getBalancerHost(STANDBY)]),
+      aliasRecord('admin', getBalancerHost(HOME)),
+    );
     expect(apps).toMatchObject([{ traffic: { record: 'admin.desk.example' } }]);
     expect(notes).toMatch(
       /desk\.example, www\.desk\.example lead to CloudFront.*does NOT move.*origin group.*traffic\.record/,
@@ -194,7 +218,7 @@ describe('global entry points', () => {
     ],
     ['d2.cloudfront.net', /app\.desk\.example leads to CloudFront.*origins were not read/],
   ])('discover does not draft a certificate’s domain as the record if it points to %s', async (edge, note) => {
-    const { open, notes } = await draft(...DESK, ...certified('app.desk.example'), alias('app', edge));
+    const { open, notes } = await draft(...DESK, ...certified('app.desk.example'), aliasRecord('app', edge));
     expect(open).toContain('applications.desk.traffic.record');
     expect(notes).toMatch(note);
   });
@@ -213,13 +237,13 @@ test.each([
     ...listener(region, 'desk', 'desk', '/up'),
     ...service(region, 'desk', ['admin', 'desk']),
   ]);
-  const { apps } = await draft(...parts, alias('app', host(HOME)));
+  const { apps } = await draft(...parts, aliasRecord('app', getBalancerHost(HOME)));
   const [home, standby] = [HOME, STANDBY].map((region) => ({ targetGroupArn: elb(region, 'targetgroup/desk/1') }));
   expect(apps).toMatchObject([{ services: [{ home, standby }], verify: { healthUrl: 'https://app.desk.example/up' } }]);
 });
 
 describe('resources that Muster does not move', () => {
-  const APP = [...web(), alias('app', host(HOME))];
+  const APP = [...web(), aliasRecord('app', getBalancerHost(HOME))];
 
   test('the draft has a note for each resource type in UNMOVED_TYPES', async () => {
     const types = Object.entries(UNMOVED_TYPES);
@@ -315,7 +339,7 @@ describe('resources that Muster does not move', () => {
 });
 
 describe('Terraform input formats', () => {
-  const parts = [ZONE, ...DESK, alias('app', host(HOME))];
+  const parts = [ZONE, ...DESK, aliasRecord('app', getBalancerHost(HOME))];
   afterEach(() => vi.restoreAllMocks());
 
   test('discover reads the output of terraform show -json, including nested modules', async () => {
@@ -337,7 +361,10 @@ describe('Terraform input formats', () => {
 });
 
 describe('values that discover infers', () => {
-  const PAIR = [alias('app', host(HOME), failover('PRIMARY')), alias('app', host(STANDBY), failover('SECONDARY'))];
+  const PAIR = [
+    aliasRecord('app', getBalancerHost(HOME), failover('PRIMARY')),
+    aliasRecord('app', getBalancerHost(STANDBY), failover('SECONDARY')),
+  ];
 
   test.each([
     [{ 80: 'HTTP' }, 'http://app.desk.example/up'],

@@ -4,7 +4,7 @@ import { renderHealthUrl } from '../../../cli/discover/health-url.ts';
 import { mergeInventories } from '../../../cli/discover/inventory.ts';
 import { mayChangeDraft } from '../../../cli/discover/unread.ts';
 import { listUnmovedAndUnclaimedNotes } from '../../../cli/discover/write/write-unmoved.ts';
-import { alias, HOME, inBoth, type Part, STANDBY } from '../terraform-shapes.ts';
+import { aliasRecord, HOME, inBoth, type Part, STANDBY } from '../terraform-shapes.ts';
 import { app, discover } from './accounts.ts';
 
 const DOMAIN = 'api.desk.example';
@@ -29,7 +29,7 @@ test('an API that Terraform state maps to the moving domain is not listed as unm
 });
 
 test('a denied read of API domains affects only an API whose standby was not seen', async () => {
-  const found = await discover(...app(), alias(DOMAIN, toTarget(HOME)));
+  const found = await discover(...app(), aliasRecord(DOMAIN, toTarget(HOME)));
   const read = { action: 'apigateway:GET', region: STANDBY, isDenied: true, errorText: '' };
   const entries = found.drafts.map((draft) => [draft.name, mayChangeDraft(read, draft, found)]);
   expect(Object.fromEntries(entries)).toEqual({ app: false, api: true });
@@ -63,12 +63,16 @@ test.each<[string, readonly Part[], string]>([
     '/up',
   ],
 ])('a gateway’s health URL comes from its Route 53 check with %s', async (_, checks, path) => {
-  const { drafts } = await discover(...DOMAINS, ...checks, alias(DOMAIN, toTarget(HOME), { health_check_id: 'check' }));
+  const { drafts } = await discover(
+    ...DOMAINS,
+    ...checks,
+    aliasRecord(DOMAIN, toTarget(HOME), { health_check_id: 'check' }),
+  );
   expect(drafts.map(renderHealthUrl)).toEqual([expect.stringMatching(`https://${DOMAIN}${path}"? # CHECK`)]);
 });
 
 test('with a delegated subzone, the health endpoint has the API’s custom domain', async () => {
-  const { drafts } = await discover(...DOMAINS, alias('api.dr.desk.example', toTarget(HOME)));
+  const { drafts } = await discover(...DOMAINS, aliasRecord('api.dr.desk.example', toTarget(HOME)));
   expect(drafts.map(renderHealthUrl)).toEqual([expect.stringContaining(`healthUrl: https://${DOMAIN}/`)]);
 });
 
@@ -78,7 +82,7 @@ test('an audit names the tables without a replica under an API, as unknown', asy
     { region: HOME, name, replica },
   ];
   const tables = [toTable('carts', [{ region_name: STANDBY }]), toTable('notes', [])];
-  const found = await discover(...DOMAINS, alias(DOMAIN, toTarget(HOME)), ...tables);
+  const found = await discover(...DOMAINS, aliasRecord(DOMAIN, toTarget(HOME)), ...tables);
   expect(found.drafts.flatMap((draft) => toDiscoveredSubject(draft, found).gaps)).toContainEqual(
     expect.objectContaining({
       verdict: 'unknown',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alias, arn, cname, draft, HOME, host, type Part, STANDBY } from '../terraform-shapes.ts';
+import { aliasRecord, arn, cname, draft, getBalancerHost, HOME, type Part, STANDBY } from '../terraform-shapes.ts';
 import { app, discover, endpoint, globalCluster, instance, task, writer } from './accounts.ts';
 
 const listNeeds = async (...parts: readonly Part[]): Promise<readonly string[]> => [
@@ -75,17 +75,17 @@ const distribution = (...origins: readonly string[]): Part => [
   },
 ];
 const [WWW, BALANCER, REGIONAL] = [
-  alias('www.desk.example', 'd1.cloudfront.net'),
-  host(HOME, 'acme'),
+  aliasRecord('www.desk.example', 'd1.cloudfront.net'),
+  getBalancerHost(HOME, 'acme'),
   `${HOME}.desk.example`,
 ];
 
 test.each<[string, string[], Part[]]>([
   ['home’s load balancer', ['fail'], [WWW, distribution(BALANCER, 'files.s3.amazonaws.com')]],
-  ['home’s own name', ['fail'], [WWW, distribution(REGIONAL), alias(REGIONAL, BALANCER)]],
+  ['home’s own name', ['fail'], [WWW, distribution(REGIONAL), aliasRecord(REGIONAL, BALANCER)]],
   ['home, without a record', ['warn'], [distribution(BALANCER)]],
   ['the name that moves', [], [WWW, distribution('app.desk.example')]],
-  ['both regions', [], [WWW, distribution(BALANCER, host(STANDBY, 'acme'))]],
+  ['both regions', [], [WWW, distribution(BALANCER, getBalancerHost(STANDBY, 'acme'))]],
   ['a bucket by default', [], [WWW, distribution('files.s3.amazonaws.com', BALANCER)]],
 ])('a distribution that leads to %s is rated %j', async (_, verdicts, parts) => {
   expect(await listNeeds(...app(), ...parts)).toEqual(

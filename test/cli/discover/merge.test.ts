@@ -6,14 +6,14 @@ import { type InitAnswers, renderConfig } from '../../../cli/discover/write/writ
 import { parseConfig } from '../../../core/config/parse.ts';
 import {
   ANSWERS,
-  alias,
+  aliasRecord,
   arn,
   balancer,
   cname,
   elb,
   failover,
+  getBalancerHost,
   HOME,
-  host,
   inBoth,
   listener,
   type Part,
@@ -47,14 +47,14 @@ const inSharedCluster = (service: string, names: readonly string[], variables = 
       load_balancer: names.map((name) => ({ target_group_arn: elb(region, `targetgroup/${name}/1`) })),
     }),
   ]),
-  ...names.map((name) => alias(`${name}.desk.example`, host(HOME, name))),
+  ...names.map((name) => aliasRecord(`${name}.desk.example`, getBalancerHost(HOME, name))),
 ];
 
 const onFlag = (name: string, id: string): Part[] => [
   ...withoutRecord(entrance(name)),
   ['aws_route53_health_check', { id, invert_healthcheck: true, request_interval: 10, failure_threshold: 1 }],
-  alias(`${name}.desk.example`, host(HOME, name), { ...failover('PRIMARY'), health_check_id: id }),
-  alias(`${name}.desk.example`, host(STANDBY, name), failover('SECONDARY')),
+  aliasRecord(`${name}.desk.example`, getBalancerHost(HOME, name), { ...failover('PRIMARY'), health_check_id: id }),
+  aliasRecord(`${name}.desk.example`, getBalancerHost(STANDBY, name), failover('SECONDARY')),
 ];
 
 test('load balancers on one database become one valid application, in any order', async () => {
@@ -62,7 +62,7 @@ test('load balancers on one database become one valid application, in any order'
     ...entrance('admin'),
     ...withoutRecord(entrance('api')),
     ['aws_route53_zone', { zone_id: 'Z0ORG', name: 'desk.org' }],
-    cname('api.desk.org', host(HOME, 'api'), { zone_id: 'Z0ORG', ttl: 120 }),
+    cname('api.desk.org', getBalancerHost(HOME, 'api'), { zone_id: 'Z0ORG', ttl: 120 }),
     ...WWW,
     cname('db.desk.example', DB),
     ...inBoth((region) =>
@@ -83,7 +83,7 @@ test('load balancers on one database become one valid application, in any order'
       ttl_s: 120,
       entrances: [
         { record: 'api.desk.org', hostedZoneId: 'Z0ORG', routing: 'cname', healthUrl: 'https://api.desk.org/up' },
-        { record: 'admin.desk.example', standby: { target: host(STANDBY, 'admin') } },
+        { record: 'admin.desk.example', standby: { target: getBalancerHost(STANDBY, 'admin') } },
       ],
     },
   });
@@ -108,7 +108,9 @@ test.each<[string, Part[], string[]]>([
     [
       ...WWW,
       ...withoutRecord(entrance('api')),
-      ...[HOME, STANDBY].map((region, index) => alias('api.desk.example', host(region, 'api'), weighted(index + 1))),
+      ...[HOME, STANDBY].map((region, index) =>
+        aliasRecord('api.desk.example', getBalancerHost(region, 'api'), weighted(index + 1)),
+      ),
     ],
     ['desk', 'api'],
   ],
@@ -151,7 +153,7 @@ test('an internal load balancer gets no health URL, and no entrance without a pu
 test('a service behind two load balancers is written once, also if the first is left out', async () => {
   const parts = [...ORDERS, ...inSharedCluster('web', ['inner', 'www'], { DB })];
   const services = [{ home: { targetGroupArn: elb(HOME, 'targetgroup/www/1') } }];
-  const traffic = { entrances: [{ standby: { target: host(STANDBY, 'inner') } }] };
+  const traffic = { entrances: [{ standby: { target: getBalancerHost(STANDBY, 'inner') } }] };
   expect(await write(parts)).toMatchObject({ open: [], apps: { desk: { services, traffic } } });
   expect(await write(parts, ['inner'])).toMatchObject({ open: [], apps: { desk: { services } } });
   const apart = await write(inSharedCluster('web', ['a', 'b']));
@@ -180,7 +182,11 @@ test('two applications on one load balancer share one entrance', async () => {
       ...task(region, 'api/api', { DB: writer('orders', region) }, { load_balancer: [{ target_group_arn }] }),
     ];
   });
-  const { apps, members, open } = await write([...WWW, ...api, alias('api.desk.example', host(HOME, 'www'))]);
+  const { apps, members, open } = await write([
+    ...WWW,
+    ...api,
+    aliasRecord('api.desk.example', getBalancerHost(HOME, 'www')),
+  ]);
   expect([members, open]).toEqual([['desk+api'], []]);
   expect([apps.desk.traffic.names, apps.desk.traffic.entrances]).toEqual([['api.desk.example'], undefined]);
 });
@@ -220,7 +226,10 @@ test.each([
     expect(apps.use.database.kind).toBe(kind);
     expect(apps.use.services).toHaveLength(4);
     expect(apps.use.traffic.entrances).toMatchObject(
-      ['view', 'admin'].map((name) => ({ record: `${name}.other.example`, standby: { target: host(STANDBY, name) } })),
+      ['view', 'admin'].map((name) => ({
+        record: `${name}.other.example`,
+        standby: { target: getBalancerHost(STANDBY, name) },
+      })),
     );
     expect(text).toMatch(/CHECK: .*they run in the ECS cluster all/);
     expect(open.join()).toContain(

@@ -1,5 +1,17 @@
 import { expect, test } from 'vitest';
-import { alias, arn, aurora, draft, HOME, host, inBoth, type Part, STANDBY, web, ZONE } from '../terraform-shapes.ts';
+import {
+  aliasRecord,
+  arn,
+  aurora,
+  draft,
+  getBalancerHost,
+  HOME,
+  inBoth,
+  type Part,
+  STANDBY,
+  web,
+  ZONE,
+} from '../terraform-shapes.ts';
 
 test.each([true, false])(
   'the consumer of a global table’s stream may repeat work (on in both: %s)',
@@ -16,7 +28,14 @@ test.each([true, false])(
       ],
     ]);
     const table: Part = ['aws_dynamodb_table', { region: HOME, name: 'tickets', replica: [{ region_name: STANDBY }] }];
-    const { notes } = await draft(ZONE, ...web(), alias('app', host(HOME)), ...aurora(), table, ...mappings);
+    const { notes } = await draft(
+      ZONE,
+      ...web(),
+      aliasRecord('app', getBalancerHost(HOME)),
+      ...aurora(),
+      table,
+      ...mappings,
+    );
     expect(notes).toContain('may handle 24 hours of them again');
     expect(notes).not.toContain('turn off in the standby');
   },

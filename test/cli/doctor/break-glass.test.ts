@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { checkBreakGlass } from '../../../cli/doctor/break-glass.ts';
 import { checkSignInRegions, enforcesSessionName } from '../../../cli/doctor/sign-in.ts';
 import { type MusterConnection, RemoteCommandError } from '../../../client/connection.ts';
-import { config } from '../../core/fixture.ts';
-import { fakeAws, namesOf, no } from '../../lambdas/aws.ts';
+import { buildTestConfig } from '../../core/fixture.ts';
+import { clientError, fakeAws, listCallNames } from '../../lambdas/aws.ts';
 
 const HOMES = ['us-east-1'];
 
@@ -108,7 +108,7 @@ describe('muster doctor --break-glass', () => {
     createId: () => 'id',
     send: async () => ({ status, text: JSON.stringify(text) }),
   });
-  const ROLES = config((raw) => Object.assign(raw, { breakGlass: { rolesWithNamedSessions: ['on-call'] } }));
+  const ROLES = buildTestConfig((raw) => Object.assign(raw, { breakGlass: { rolesWithNamedSessions: ['on-call'] } }));
   const examined = async (Arn: string, policy: string, connect: () => Promise<MusterConnection>) => {
     const AssumeRolePolicyDocument = encodeURIComponent(policy);
     const calls = fakeAws({
@@ -116,7 +116,7 @@ describe('muster doctor --break-glass', () => {
       GetRole: { Role: { AssumeRolePolicyDocument } },
     });
     const { findings, ready } = await checkBreakGlass(ROLES, 'us-west-2', connect);
-    return { ready, calls: namesOf(calls), says: findings.map(({ area, status }) => `${area}: ${status}`) };
+    return { ready, calls: listCallNames(calls), says: findings.map(({ area, status }) => `${area}: ${status}`) };
   };
 
   test('doctor --break-glass reports ready for a listed caller, using only read calls', async () => {
@@ -151,10 +151,10 @@ describe('muster doctor --break-glass', () => {
       says: ['you: bad', 'Muster: bad', 'signing in: warn', 'roles: bad'],
     });
     const refused = async () => connection(403, { Message: 'Forbidden' });
-    fakeAws({ GetCallerIdentity: no('InternalFailure'), GetRole: no('AccessDenied') });
+    fakeAws({ GetCallerIdentity: clientError('InternalFailure'), GetRole: clientError('AccessDenied') });
     const { findings } = await checkBreakGlass(ROLES, 'us-west-2', refused);
     expect(findings.map(({ status }) => status)).toEqual(['bad', 'bad', 'warn', 'unknown']);
-    fakeAws({ GetCallerIdentity: no('ExpiredToken') });
+    fakeAws({ GetCallerIdentity: clientError('ExpiredToken') });
     const signedOut = await checkBreakGlass(ROLES, 'us-west-2', refused);
     expect(signedOut.findings.map(({ area }) => area)).toEqual(['you', 'signing in']);
   });

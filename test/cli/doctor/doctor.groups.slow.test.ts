@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { shop } from '../../core/fixture.ts';
+import { getShop } from '../../core/fixture.ts';
 import { runDoctor } from '../doctor-checks.ts';
 import { type CliWorld, openCliWorld } from '../world.ts';
 
 const STANDBY = 'us-west-2';
 const sizes = { active: { min: 2, desired: 4, max: 8 }, idle: { min: 0, desired: 0, max: 2 } };
 const batch = { kind: 'ec2', name: 'batch', home: { group: 'batch' }, standby: { group: 'batch' }, ...sizes } as const;
-const app: ApplicationConfig = { ...shop(), services: [...shop().services, batch] };
+const app: ApplicationConfig = { ...getShop(), services: [...getShop().services, batch] };
 
 let cli: CliWorld;
 beforeAll(async () => {

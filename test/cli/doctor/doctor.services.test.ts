@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SCALING_CHECK, SERVICES_CHECK } from '../../../core/compute/checks.ts';
 import { listReadinessChecks } from '../../../core/features/readiness/checks.ts';
-import { shop } from '../../core/fixture.ts';
+import { getShop } from '../../core/fixture.ts';
 import { fakeAws } from '../../lambdas/aws.ts';
 import { runDoctor } from '../doctor-checks.ts';
 
@@ -11,7 +11,7 @@ afterEach(() => vi.restoreAllMocks());
 /** Returns the warnings for services without a target group. */
 async function warned(services: ApplicationConfig['services'], answers: Parameters<typeof fakeAws>[0]) {
   fakeAws({ DescribeScheduledActions: { ScheduledActions: [], ScheduledUpdateGroupActions: [] }, ...answers });
-  const app = { ...shop(), services };
+  const app = { ...getShop(), services };
   const checks = listReadinessChecks(app).filter(
     ({ title }) => title === SERVICES_CHECK.title || title === SCALING_CHECK.title,
   );

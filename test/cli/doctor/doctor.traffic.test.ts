@@ -5,8 +5,16 @@ import { ipv6Check } from '../../../core/features/readiness/checks/settings.ts';
 import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { RECORD_CHECKS } from '../../../core/traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../../core/traffic/stop/checks.ts';
-import { config, shop, YAML } from '../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, no, redirect, silence } from '../../lambdas/aws.ts';
+import { buildTestConfig, EXAMPLE_YAML, getShop } from '../../core/fixture.ts';
+import {
+  clientError,
+  type FakeAwsAnswer,
+  fakeAws,
+  listInputs,
+  redirect,
+  serverError,
+  timeoutError,
+} from '../../lambdas/aws.ts';
 import { createContext, runDoctor } from '../doctor-checks.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -33,7 +41,7 @@ const secondary = {
 const health = (change: object = {}) => ({
   HealthCheck: { HealthCheckConfig: { Inverted: true, RequestInterval: 10, FailureThreshold: 3, ...change } },
 });
-const WELL: Readonly<Record<string, Answer>> = {
+const WELL: Readonly<Record<string, FakeAwsAnswer>> = {
   ListResourceRecordSets: { ResourceRecordSets: [primary, secondary] },
   GetHealthCheck: health(),
   GetHealthCheckStatus: { HealthCheckObservations: [{ StatusReport: { Status: 'Failure: HTTP Status Code 404' } }] },
@@ -43,7 +51,7 @@ const WELL: Readonly<Record<string, Answer>> = {
 };
 
 /** `bad: what`, of everything that is not well; and the calls. */
-async function looked(answers: Readonly<Record<string, Answer>> = {}, app: ApplicationConfig = shop()) {
+async function looked(answers: Readonly<Record<string, FakeAwsAnswer>> = {}, app: ApplicationConfig = getShop()) {
   const calls = fakeAws({ ...WELL, ...answers });
   const findings = await runDoctor(app, [...STOP_CHECKS, ...RECORD_CHECKS, ipv6Check]);
   return {
@@ -58,10 +66,10 @@ describe('failover records of the `stop` strategy', () => {
   test('doctor accepts the failover records that the `Stop` stack creates', async () => {
     const { found, ok, calls } = await looked();
     expect([found, ok]).toEqual([[], 4]);
-    expect(inputsOf(calls, 'ListResourceRecordSets')).toEqual([
+    expect(listInputs(calls, 'ListResourceRecordSets')).toEqual([
       { HostedZoneId: 'Z0SHOPEXAMPLE', StartRecordName: 'shop.example.com', MaxItems: 100 },
     ]);
-    expect(inputsOf(calls, 'GetHealthCheck')).toEqual([{ HealthCheckId: CHECK }]);
+    expect(listInputs(calls, 'GetHealthCheck')).toEqual([{ HealthCheckId: CHECK }]);
   });
   test.each<[string, readonly object[], RegExp]>([
     [
@@ -126,7 +134,7 @@ describe('failover records of the `stop` strategy', () => {
 });
 
 describe('the health check', () => {
-  test.each<[string, Answer, RegExp]>([
+  test.each<[string, FakeAwsAnswer, RegExp]>([
     ['is not inverted', health({ Inverted: false }), /^bad: the health check .* is not inverted$/],
     ['does not say that it is inverted', health({ Inverted: undefined }), /^bad: .* is not inverted$/],
     ['is empty', {}, /^unknown: the answer of route53:GetHealthCheck .* lacks/],
@@ -136,7 +144,7 @@ describe('the health check', () => {
       /^warn: .*probes every 30 s, not 10: /,
     ],
     ['fails later than muster.yaml says', health({ FailureThreshold: 5 }), /^warn: .*has the threshold 5, not 3: /],
-    ['is not there', no('NoSuchHealthCheck'), /^bad: .*health check/],
+    ['is not there', clientError('NoSuchHealthCheck'), /^bad: .*health check/],
   ])('doctor reports a health check that %s', async (_, answer, what) => {
     expect((await looked({ GetHealthCheck: answer })).found).toEqual([expect.stringMatching(what)]);
   });
@@ -146,11 +154,13 @@ test('doctor and readiness give the same warning for a disabled health check', a
   const { found } = await looked({ GetHealthCheck: health({ Disabled: true }) });
   const what = `the health check ${CHECK} is disabled, so users stay in the standby`;
   expect(found).toEqual([`warn: ${what}`]);
-  expect(await getReadinessCheck('health-check').run(createContext(shop()))).toMatchObject([{ verdict: 'warn', what }]);
+  expect(await getReadinessCheck('health-check').run(createContext(getShop()))).toMatchObject([
+    { verdict: 'warn', what },
+  ]);
 });
 
 describe('the S3 flag’s bucket', () => {
-  test.each<[string, Readonly<Record<string, Answer>>, RegExp]>([
+  test.each<[string, Readonly<Record<string, FakeAwsAnswer>>, RegExp]>([
     [
       'is in another region',
       { HeadBucket: redirect('us-east-1') },
@@ -171,7 +181,7 @@ describe('the S3 flag’s bucket', () => {
 test.each(['ListResourceRecordSets', 'GetHealthCheck', 'HeadBucket'])(
   'doctor reports a finding instead of a pass if %s fails',
   async (name) => {
-    for (const error of [silence(), fails(), no('AccessDenied')]) {
+    for (const error of [timeoutError(), serverError(), clientError('AccessDenied')]) {
       const { found, ok } = await looked({ [name]: error });
       // The check of the record sets reads PRIMARY's health check too.
       expect([found.length, ok]).toEqual([1, name === 'GetHealthCheck' ? 1 : 3]);
@@ -180,7 +190,7 @@ test.each(['ListResourceRecordSets', 'GetHealthCheck', 'HeadBucket'])(
 );
 
 describe('DNS records of the `record` strategy', () => {
-  const { blog } = config().applications;
+  const { blog } = buildTestConfig().applications;
   const set = (change: object) => ({
     Name: 'blog.example.com.',
     Type: 'A',
@@ -219,7 +229,7 @@ describe('DNS records of the `record` strategy', () => {
     expect((await judged(blog, set(change))).found).toEqual(expected.map((what) => expect.stringMatching(what)));
   });
   test('doctor ignores the `dualstack.` prefix when it compares load balancer names', async () => {
-    const read = parseConfig(YAML.replaceAll('target: blog', 'target: dualstack.blog'));
+    const read = parseConfig(EXAMPLE_YAML.replaceAll('target: blog', 'target: dualstack.blog'));
     const app = read.ok ? read.value.config.applications['blog'] : undefined;
     for (const name of ['', 'dualstack.']) {
       const AliasTarget = alias(`${name}blog-use2.elb.us-east-2.amazonaws.com.`);
@@ -231,5 +241,5 @@ describe('DNS records of the `record` strategy', () => {
 test('with the strategy stop, the fix for undeclared AAAA records also creates their pair', async () => {
   const set = { Name: 'shop.example.com.', Type: 'AAAA', TTL: 60, ResourceRecords: [{ Value: '2001:db8::1' }] };
   fakeAws({ ...WELL, ListResourceRecordSets: { ResourceRecordSets: [set] } });
-  expect(JSON.stringify(await runDoctor(shop(), [ipv6Check]))).toMatch(/ipv6: true.*muster adopt-record shop/);
+  expect(JSON.stringify(await runDoctor(getShop(), [ipv6Check]))).toMatch(/ipv6: true.*muster adopt-record shop/);
 });

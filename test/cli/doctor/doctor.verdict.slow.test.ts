@@ -9,7 +9,7 @@ import { parseConfig } from '../../../core/config/parse.ts';
 import { EMPTY_READINESS, type ReadinessFinding } from '../../../core/engine/readiness.ts';
 import type { DrillResults } from '../../../core/engine/standby-evidence.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
-import { placementOf, STANDBY } from '../../core/placements.ts';
+import { buildPlacement, STANDBY } from '../../core/placements.ts';
 import { type CliWorld, openCliWorld } from '../world.ts';
 
 let cli: CliWorld;
@@ -42,7 +42,7 @@ async function readResult({ isBeforeDeploy = false } = {}) {
 }
 
 test('doctor reports that monitoring saw the standby’s health endpoint fail', async () => {
-  const placement = { ...placementOf({ standby: 'failing' }), at: new Date().toISOString() };
+  const placement = { ...buildPlacement({ standby: 'failing' }), at: new Date().toISOString() };
   await recordPlacement(openOwnLedger(), 'shop', placement);
   const { findings } = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster');
   expect(findings.filter(({ area, status }) => area.startsWith('application') && status === 'unknown')).toEqual([
@@ -69,7 +69,7 @@ function recordHourlyRun(
 }
 
 test('doctor passes without an hourly run or proof, and its last line names the applications', async () => {
-  await recordPlacement(openOwnLedger(), 'shop', { ...placementOf({}), at: new Date().toISOString() });
+  await recordPlacement(openOwnLedger(), 'shop', { ...buildPlacement({}), at: new Date().toISOString() });
   expect(await readResult()).toEqual([
     true,
     expect.stringMatching(/^READY, EXCEPT for shop, blog, .* Next: for shop, the hourly checks have not run yet/),

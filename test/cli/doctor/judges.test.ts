@@ -5,7 +5,7 @@ import { createDoctorReport, formatDoctorReport } from '../../../cli/doctor/repo
 import { findSecretProblem } from '../../../cli/doctor/secret.ts';
 import { evaluateSelfTests } from '../../../cli/doctor/self-test.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { config } from '../../core/fixture.ts';
+import { buildTestConfig } from '../../core/fixture.ts';
 
 describe('findSecretProblem', () => {
   test.each<readonly ['signing' | 'botToken', string, RegExp]>([
@@ -60,11 +60,11 @@ test('doctor does not capitalise a next step that begins with a command', () => 
 });
 
 test('doctor warns that approvers without an AWS identity cannot approve while Slack is down', () => {
-  expect(checkCommandLineQuorum(config())).toEqual([]);
-  const { bo, ...others } = config().people;
+  expect(checkCommandLineQuorum(buildTestConfig())).toEqual([]);
+  const { bo, ...others } = buildTestConfig().people;
   if (bo === undefined) throw new Error('the example has bo');
   const { aws: _, ...unknown } = bo;
-  expect(checkCommandLineQuorum({ ...config(), people: { ...others, bo: unknown } })).toMatchObject([
+  expect(checkCommandLineQuorum({ ...buildTestConfig(), people: { ...others, bo: unknown } })).toMatchObject([
     { status: 'warn', what: '1 of 3 approvers can approve without Slack, and a promote needs 2' },
   ]);
 });

@@ -4,7 +4,7 @@ import { checkAccountLimits } from '../../../cli/doctor/limits.ts';
 import type { CheckContext, ReadAws } from '../../../core/checks/check.ts';
 import { lambdaConcurrencyCheck } from '../../../core/features/readiness/checks/lambda-concurrency.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
-import { config, shop } from '../../core/fixture.ts';
+import { buildTestConfig, getShop } from '../../core/fixture.ts';
 import { fakeAws } from '../../lambdas/aws.ts';
 import { createContext } from '../doctor-checks.ts';
 
@@ -23,8 +23,8 @@ async function said(deployed: typeof everything, free: number, roles: number, mo
     GetAccountSettings: { AccountLimit: { ConcurrentExecutions: 1_000, UnreservedConcurrentExecutions: free } },
     GetAccountSummary: { SummaryMap: { Roles: roles, RolesQuota: 1_000 } },
   });
-  const deployment = { ...config().deployment, ...more };
-  return (await checkAccountLimits({ ...config(), deployment }, target)).map(
+  const deployment = { ...buildTestConfig().deployment, ...more };
+  return (await checkAccountLimits({ ...buildTestConfig(), deployment }, target)).map(
     ({ status, what, todo = '' }) => `${status}: ${what}. ${todo}`,
   );
 }
@@ -60,16 +60,19 @@ test.each([
   'with `reserveConcurrency: %s`, readiness rates a Lambda concurrency limit of 10 as `%s`',
   async (reserveConcurrency, status) => {
     fakeAws({ GetAccountSettings: { AccountLimit: { ConcurrentExecutions: 10, UnreservedConcurrentExecutions: 10 } } });
-    const context = { ...createContext(shop()), deployment: { ...config().deployment, reserveConcurrency } };
+    const context = {
+      ...createContext(getShop()),
+      deployment: { ...buildTestConfig().deployment, reserveConcurrency },
+    };
     expect(await runReadinessChecks('shop', context, [lambdaConcurrencyCheck])).toMatchObject([{ status }]);
   },
 );
 
 test.each([
   ['compares', 'an application without services', {}, 'warn'],
-  ['does not compare', 'a second database', { shop: shop() }, 'pass'],
+  ['does not compare', 'a second database', { shop: getShop() }, 'pass'],
 ])('readiness %s both regions’ Lambda limits for %s', async (_verb, _subject, others, verdict) => {
-  const app = { ...shop(), services: [], workers: [] };
+  const app = { ...getShop(), services: [], workers: [] };
   const read: ReadAws = async ({ region }) => {
     const limit = region === app.home ? 1_000 : 250;
     return { ConcurrentExecutions: limit, UnreservedConcurrentExecutions: limit } as never;
@@ -79,7 +82,7 @@ test.each([
 });
 
 test('a denied read of home’s Lambda limit leaves an application without services unchecked', async () => {
-  const app = { ...shop(), services: [], workers: [] };
+  const app = { ...getShop(), services: [], workers: [] };
   const read: ReadAws = async ({ region }) => {
     if (region === app.home) throw new Error('AccessDenied');
     return { ConcurrentExecutions: 1_000, UnreservedConcurrentExecutions: 1_000 } as never;

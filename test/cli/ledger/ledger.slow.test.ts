@@ -7,12 +7,12 @@ import { getStreamHead } from '../../../core/engine/ledger/chain.ts';
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { createLedger, type Ledger } from '../../../lambdas/engine/ledger.ts';
 import { FAILOVER } from '../../core/acts.ts';
-import { NONCE, opening, planned, vote } from '../../core/fixture.ts';
+import { buildPlanAndFacts, castVote, listRequestEvents, NONCE } from '../../core/fixture.ts';
 import { type CliWorld, openCliWorld, READS } from '../world.ts';
 
 let cli: CliWorld;
 let ledger: Ledger;
-const from = planned();
+const from = buildPlanAndFacts();
 const REGION = 'us-west-2';
 
 beforeAll(async () => {
@@ -49,8 +49,8 @@ async function operation(): Promise<string> {
   written += 1;
   const id = `promote-shop-20261120-2314-000${written}`;
   await put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } });
-  await put(ledger.op(id), ...opening(from.plan, from.facts).map(({ event }) => event));
-  const { records } = await ledger.append(ledger.vote(id), () => vote('bo', 'approve', 59, from.plan).event);
+  await put(ledger.op(id), ...listRequestEvents(from.plan, from.facts).map(({ event }) => event));
+  const { records } = await ledger.append(ledger.vote(id), () => castVote('bo', 'approve', 59, from.plan).event);
   const act = FAILOVER;
   const step = 'promote-database';
   await put(

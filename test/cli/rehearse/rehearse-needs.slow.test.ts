@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { rehearseNeedsCommand } from '../../../cli/rehearse/rehearse-needs.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { isNamedInPlan, type Needs } from '../../../sandbox/needs/needs.ts';
-import { planned } from '../../core/fixture.ts';
+import { buildPlanAndFacts } from '../../core/fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -30,7 +30,7 @@ test.each([
   ['record', 'rds', false],
   ['stop', 'route-53', false],
 ])('isNamedInPlan for the `%s` strategy and %s in us-east-1 returns %s', (strategy, service, isNamed) => {
-  const { plan } = planned('lost');
+  const { plan } = buildPlanAndFacts('lost');
   const operation = { plan: { ...plan, traffic: { ...plan.traffic, strategy } } } as Operation;
   expect(isNamedInPlan({ service, region: 'us-east-1' }, { operation })).toBe(isNamed);
 });

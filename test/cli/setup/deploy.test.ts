@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { SetupContext } from '../../../cli/setup/context.ts';
 import { confirmAndDeploy, offerHomeStacks } from '../../../cli/setup/deploy.ts';
-import { config } from '../../core/fixture.ts';
+import { buildTestConfig } from '../../core/fixture.ts';
 import { fakeAws } from '../../lambdas/aws.ts';
 
 vi.mock('../../../cli/doctor/heartbeat.ts', () => ({ hasHeartbeatAlarm: async () => false }));
@@ -48,7 +48,7 @@ test.each([
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
   writeFileSync(join(folder, 'node_modules/.bin/cdk'), `#!/bin/sh\necho "${text}" >&2\nexit 1\n`, { mode: 0o755 });
   const context = {
-    config: config(),
+    config: buildTestConfig(),
     configFile: join(folder, 'muster.yaml'),
     flags: { yes: true },
     target: { region: 'us-west-2' },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { isPossiblyDeployed, listDeployedFunctions } from '../../../cli/doctor/deployment-target.ts';
 import { setupCommand } from '../../../cli/setup/setup.ts';
-import { type Answer, fakeAws, no } from '../../lambdas/aws.ts';
+import { clientError, type FakeAwsAnswer, fakeAws } from '../../lambdas/aws.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -13,25 +13,25 @@ afterEach(() => {
 
 const TARGET = { prefix: 'muster', region: 'us-west-2', homeRegions: [] };
 const OTHER_FUNCTIONS = ['muster-flag-endpoint-shop', 'muster-await-check', 'muster-eks-set-shop', 'muster-smoke-test'];
-const withFunctions = (...names: readonly string[]): Record<string, Answer> => ({
+const withFunctions = (...names: readonly string[]): Record<string, FakeAwsAnswer> => ({
   ListFunctions: { Functions: names.map((FunctionName) => ({ FunctionName })) },
 });
-const inAccount = (Account: string): Record<string, Answer> => ({
+const inAccount = (Account: string): Record<string, FakeAwsAnswer> => ({
   GetCallerIdentity: { Account, Arn: `arn:aws:iam::${Account}:user/ana` },
 });
 const EMPTY_ACCOUNT = {
   ...inAccount('111122223333'),
   ...withFunctions(),
-  DescribeTable: no('ResourceNotFoundException'),
-  GetSecretValue: no('ResourceNotFoundException'),
-  GetBucketVersioning: no('NoSuchBucket'),
-  GetBucketTagging: no('NoSuchBucket'),
+  DescribeTable: clientError('ResourceNotFoundException'),
+  GetSecretValue: clientError('ResourceNotFoundException'),
+  GetBucketVersioning: clientError('NoSuchBucket'),
+  GetBucketTagging: clientError('NoSuchBucket'),
   DescribeParameters: { Parameters: [] },
 };
 const KEPT = { DescribeTable: { Table: {} }, GetBucketVersioning: {} };
 
 /** Runs `setup --no-deploy`, and checks that it only reads. */
-async function setUp(answers: Record<string, Answer>): Promise<{ status: number; said: string }> {
+async function setUp(answers: Record<string, FakeAwsAnswer>): Promise<{ status: number; said: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-setup-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'staging.yaml');
@@ -81,7 +81,7 @@ test('a ledger is no leftover while a function of its stack exists', async () =>
 });
 
 test('a denied read of the table neither stops setup nor hides the bucket', async () => {
-  const { status, said } = await setUp({ ...KEPT, DescribeTable: no('AccessDeniedException') });
+  const { status, said } = await setUp({ ...KEPT, DescribeTable: clientError('AccessDeniedException') });
   expect(status).toBe(3);
   expect(said).toMatch(/already has the bucket.*not checked: whether the table.*dynamodb:DescribeTable/s);
 });

@@ -11,9 +11,9 @@ import {
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../../core/base/side.ts';
-import { config } from '../fixture.ts';
+import { buildTestConfig } from '../fixture.ts';
 
-const { blog } = config().applications;
+const { blog } = buildTestConfig().applications;
 if (blog === undefined) throw new Error('muster.yaml has no application blog');
 const traffic = requireZone(blog.traffic);
 const { home, standby } = traffic;

@@ -7,7 +7,7 @@ import {
   RESCUE_SNAPSHOT_PREFIX,
   type SnapshotObserved,
 } from '../../../core/aws/snapshots.ts';
-import { digest } from '../fixture.ts';
+import { hashText } from '../fixture.ts';
 
 const CLUSTER = 'shop-use1';
 const seen = (id: string, at: string, more: Partial<SnapshotObserved> = {}): SnapshotObserved => ({
@@ -21,17 +21,17 @@ const seen = (id: string, at: string, more: Partial<SnapshotObserved> = {}): Sna
 const older = seen(`${RESCUE_SNAPSHOT_PREFIX}${CLUSTER}-1`, '20');
 const newer = seen(`${RESCUE_SNAPSHOT_PREFIX}${CLUSTER}-2`, '21');
 const idsOf = (all: readonly SnapshotObserved[], since?: string): readonly (string | undefined)[] => {
-  const { rescue, copy } = findRescueSnapshots(CLUSTER, all, digest, since);
+  const { rescue, copy } = findRescueSnapshots(CLUSTER, all, hashText, since);
   return [rescue?.id, copy?.id];
 };
 
 test('finds the cluster’s newest rescue snapshot and its copy', () => {
-  const copy = (of: SnapshotObserved): SnapshotObserved => seen(getRescueCopyName(of.id, digest), '22');
+  const copy = (of: SnapshotObserved): SnapshotObserved => seen(getRescueCopyName(of.id, hashText), '22');
   expect(idsOf([older, newer])).toEqual([newer.id, undefined]);
   expect(idsOf([newer, older, copy(older)])).toEqual([newer.id, undefined]);
-  expect(idsOf([newer, copy(newer), older])).toEqual([newer.id, getRescueCopyName(newer.id, digest)]);
+  expect(idsOf([newer, copy(newer), older])).toEqual([newer.id, getRescueCopyName(newer.id, hashText)]);
   // The original expires, and its copy stays.
-  expect(idsOf([copy(newer)])).toEqual([undefined, getRescueCopyName(newer.id, digest)]);
+  expect(idsOf([copy(newer)])).toEqual([undefined, getRescueCopyName(newer.id, hashText)]);
 });
 
 test('does not mistake a similarly named snapshot for a rescue snapshot', () => {
@@ -51,15 +51,15 @@ test('the rescue snapshot and copy of another cluster are ignored, even if the n
     seen(`${RESCUE_COPY_PREFIX}${cluster}-9`, '28', { cluster }),
   ]);
   expect(idsOf(foreign)).toEqual([undefined, undefined]);
-  expect(getRescueSnapshotState(CLUSTER, foreign, digest, undefined)).toEqual({ state: 'none' });
+  expect(getRescueSnapshotState(CLUSTER, foreign, hashText, undefined)).toEqual({ state: 'none' });
   expect(idsOf([...foreign, older])).toEqual([older.id, undefined]);
   // RDS answers names in lower case.
-  expect(findRescueSnapshots('Shop-Use1', [older], digest, undefined).rescue).toBe(older);
+  expect(findRescueSnapshots('Shop-Use1', [older], hashText, undefined).rescue).toBe(older);
 });
 
 test('ignores the rescue snapshot of an earlier failover and its copy', () => {
   const since = '2026-11-21T00:00:00.000Z';
-  const copyOfOlder = (day: string): SnapshotObserved => seen(getRescueCopyName(older.id, digest), day);
+  const copyOfOlder = (day: string): SnapshotObserved => seen(getRescueCopyName(older.id, hashText), day);
   expect(idsOf([copyOfOlder('20')], since)).toEqual([undefined, undefined]);
   expect(idsOf([older, copyOfOlder('22')], since)).toEqual([undefined, undefined]);
   expect(idsOf([older, copyOfOlder('20'), newer], since)).toEqual([newer.id, undefined]);

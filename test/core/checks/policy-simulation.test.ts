@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listSimulatedDenials } from '../../../core/checks/policy-simulation.ts';
-import { answering } from '../features/readiness/world.ts';
+import { fakeAnswers } from '../features/readiness/world.ts';
 
 test.each([
   ['*', ['aws:SourceVpce']],
@@ -13,7 +13,7 @@ test.each([
       { EvalResourceName: arn, EvalResourceDecision: 'implicitDeny', MissingContextValues: [] },
     ],
   };
-  const read = answering({ 'iam:SimulatePrincipalPolicy': { EvaluationResults: [evaluation] } });
+  const read = fakeAnswers({ 'iam:SimulatePrincipalPolicy': { EvaluationResults: [evaluation] } });
   const call = { roleArn: 'arn:aws:iam::111122223333:role/shop', action: 'ecr:BatchGetImage', region: 'us-west-2' };
   expect(await listSimulatedDenials(read, { ...call, arns: [arn] })).toMatchObject([{ missingKeys }]);
 });

@@ -10,9 +10,9 @@ import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { applyCheckResults } from '../../../core/features/readiness/ready.ts';
 import { findRecordObstacles } from '../../../core/features/watch/record-obstacles.ts';
 import { readHostedZone } from '../../../core/traffic/read-records.ts';
-import { HEALTHY } from '../features/readiness/healthy.ts';
-import { type Answers, answering, NOW } from '../features/readiness/world.ts';
-import { HOME, STANDBY, shop } from '../fixture.ts';
+import { HEALTHY_ANSWERS } from '../features/readiness/healthy.ts';
+import { type Answers, fakeAnswers, NOW } from '../features/readiness/world.ts';
+import { getShop, HOME, STANDBY } from '../fixture.ts';
 
 const NAMES = ['shop', 'api', 'admin'];
 const toHost = (name: string, region: string): string => `${name}.${region}.elb.amazonaws.com`;
@@ -27,7 +27,7 @@ const toEntrance = (name: string, standbyName = name) => ({
 
 /** Three names, each with its own zone, load balancers and service. Every resource has that name as its id. */
 function createApp(entrances: readonly object[] = [toEntrance('api'), toEntrance('admin')]): ApplicationConfig {
-  const { listener: _listener, fence: _fence, ...app } = shop();
+  const { listener: _listener, fence: _fence, ...app } = getShop();
   const [web] = app.services;
   return {
     ...app,
@@ -47,7 +47,7 @@ const listSets = ({ input: { HostedZoneId: name } }: ReadRequest<unknown>) => ({
   ],
 });
 const ANSWERS: Answers = {
-  ...HEALTHY,
+  ...HEALTHY_ANSWERS,
   'route53:ListHostedZones': { HostedZones: NAMES.map((Id) => ({ Id, Name: `${Id}.example.com.` })) },
   'route53:ListResourceRecordSets': listSets,
   'elasticloadbalancing:DescribeLoadBalancers': ({ region }) => ({
@@ -71,7 +71,7 @@ async function judge(
     appName: 'shop',
     app: createApp(),
     fleet: {},
-    read: answering({ ...ANSWERS, ...answers }),
+    read: fakeAnswers({ ...ANSWERS, ...answers }),
     now: NOW,
     ...changes,
   };
@@ -192,7 +192,7 @@ test.each<[string, Record<string, boolean | undefined>, number]>([
   ['the record is missing too', { 'shop.corp.internal': false, 'shop.example.com': false }, 0],
   ['home is lost', { 'shop.corp.internal': false, [toHost('shop', HOME)]: false }, 0],
 ])('the health endpoint’s host is judged when %s', async (_, dns, failureCount) => {
-  const app = { ...createApp([]), verify: { ...shop().verify, healthUrl: 'https://shop.corp.internal/' } };
+  const app = { ...createApp([]), verify: { ...getShop().verify, healthUrl: 'https://shop.corp.internal/' } };
   const { findings } = await judge({}, { app, isInPublicDns: async (host) => (host in dns ? dns[host] : true) });
   expect(findings).toMatchObject(
     Array(failureCount).fill({ verdict: 'fail', what: 'shop.corp.internal does not resolve in public DNS' }),

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const ALARMS = 'alarms: [shop-no-healthy-targets]';
 const ONE = '{ subnets: [subnet-0a1b2c3d] }';
 const list = (count: number, start: string): string => Array.from({ length: count }, (_, nth) => start + nth).join();
-const withKey = (isolate: string): string => YAML.replace('    drill:\n', `    drill:\n      isolate: ${isolate}\n`);
+const withKey = (isolate: string): string =>
+  EXAMPLE_YAML.replace('    drill:\n', `    drill:\n      isolate: ${isolate}\n`);
 const ELSEWHERE = '    account: { id: "222233334444", externalId: abc }\n    drill:\n';
 
 test('`drill.isolate` accepts six subnets, five alarms and 30 minutes', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const API = {
   record: 'api.example.com',
@@ -12,7 +12,7 @@ const HEALTH_URL = 'https://api.example.com/health';
 
 /** Returns the errors, or else the warnings, of the example with these entrances, each with the text of its line. */
 function judge(entrances: readonly object[], shopSettings: object = {}) {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   Object.assign(raw.applications.shop, shopSettings).traffic.entrances = entrances;
   const yaml = stringify(raw, { aliasDuplicateObjects: false });
   const result = parseConfig(yaml);
@@ -88,7 +88,7 @@ test.each([
 });
 
 test('each refusal of a shared database names its first owner, and the key that fits the targets', () => {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   const { shop } = raw.applications;
   raw.applications.api = { ...shop, traffic: { ...shop.traffic, ...API } };
   raw.applications.admin = { ...shop, traffic: { ...shop.traffic, record: 'admin.example.com' } };
@@ -104,7 +104,7 @@ test('each refusal of a shared database names its first owner, and the key that 
 });
 
 test('the refusal of a shared database advises no sixth further entrance', () => {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   const { shop } = raw.applications;
   raw.applications.api = { ...shop, traffic: { ...shop.traffic, ...API } };
   shop.traffic.entrances = [...'abcde'].map((name) => ({ ...API, record: `${name}.example.com` }));

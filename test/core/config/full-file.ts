@@ -1,5 +1,5 @@
 import { parse, stringify } from 'yaml';
-import { HOME, STANDBY, YAML } from '../fixture.ts';
+import { EXAMPLE_YAML, HOME, STANDBY } from '../fixture.ts';
 
 const UUIDS = ['0d2f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f', '1d2f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f'];
 export const elb = (what: string, region = STANDBY): string =>
@@ -7,7 +7,7 @@ export const elb = (what: string, region = STANDBY): string =>
 
 /** The example with every optional key written out too. */
 export const FULL = ((): string => {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   raw.paging = { topicArn: `arn:aws:sns:${STANDBY}:111122223333:on-call` };
   raw.approvals.promote.page_minutes = [3, 7];
   raw.applications.shop.prewarm = true;

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { chooseMemory_mb } from '../../../core/config/memory.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { ALL_FUNCTIONS } from '../../../core/operations/functions.ts';
-import { config, shop } from '../fixture.ts';
+import { buildTestConfig, getShop } from '../fixture.ts';
 
 const buildFleet = (count: number, maxMemory_mb?: number) => ({
-  ...config(),
-  applications: Object.fromEntries(Array(count).fill(shop()).entries()),
-  deployment: { ...config().deployment, maxMemory_mb },
+  ...buildTestConfig(),
+  applications: Object.fromEntries(Array(count).fill(getShop()).entries()),
+  deployment: { ...buildTestConfig().deployment, maxMemory_mb },
 });
 
 test.each([

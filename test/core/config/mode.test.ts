@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
-const EXAMPLE = parse(YAML);
+const EXAMPLE = parse(EXAMPLE_YAML);
 const { home, standby, traffic: STOP_TRAFFIC } = EXAMPLE.applications.shop;
 const CAPACITY = { active: { min: 1, desired: 1, max: 2 }, idle: { min: 0, desired: 0, max: 2 } };
 const REPLICA = { kind: 'rds-replica', home: 'east', standby: 'west', maxLoss_s: 60 };

@@ -6,7 +6,7 @@ import { parseConfig } from '../../../core/config/parse.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
-import { config, STANDBY, YAML } from '../fixture.ts';
+import { buildTestConfig, EXAMPLE_YAML, STANDBY } from '../fixture.ts';
 
 const OWN = '999988887777';
 const THERE = { id: '111122223333', externalId: 'shop-7f3a' };
@@ -15,7 +15,7 @@ const elb = (account: string): string =>
 
 /** The example, whose ARNs are of one account, wholly in it; Muster in another. */
 function elsewhere(change: (raw: ReturnType<typeof parse>) => void = () => undefined): string {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   raw.account = OWN;
   for (const app of Object.values<Record<string, unknown>>(raw.applications)) app['account'] = { ...THERE };
   change(raw);
@@ -141,7 +141,7 @@ test('the same name in another account is a different resource', () => {
 });
 
 test('filters the configured applications by AWS account', () => {
-  const mixed = inAnotherAccount(config());
+  const mixed = inAnotherAccount(buildTestConfig());
   expect(Object.keys(filterConfigByAccount(mixed, undefined).applications)).toEqual(['blog']);
   expect(Object.keys(filterConfigByAccount(mixed, ELSEWHERE.id).applications)).toEqual(['shop']);
   expect(listOtherAccounts(mixed)).toEqual([ELSEWHERE]);

@@ -3,7 +3,7 @@ import { parse, stringify } from 'yaml';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const control = (id: string): string =>
   `arn:aws:route53-recovery-control::111122223333:controlpanel/0123/routingcontrol/${id}`;
@@ -14,7 +14,7 @@ const problemsOf = (endpoints: readonly string[], home = control('a'), standby =
   const arc = `strategy: arc
       controls: { home: "${home}", standby: "${standby}" }
       endpoints: ${JSON.stringify(endpoints)}`;
-  const read = parseConfig(YAML.replace('strategy: record', arc));
+  const read = parseConfig(EXAMPLE_YAML.replace('strategy: record', arc));
   return read.ok ? [] : read.failure.map((problem) => formatConfigProblem(problem));
 };
 
@@ -47,7 +47,7 @@ test.each([
 ])(
   'when one application uses the routing controls a and b, another that uses %s and %s gets %j',
   (home, standby, expected) => {
-    const raw = parse(YAML.replace('strategy: record', 'strategy: arc'));
+    const raw = parse(EXAMPLE_YAML.replace('strategy: record', 'strategy: arc'));
     const { shop, blog } = raw.applications;
     const arc = { ...blog.traffic, endpoints: ENDPOINTS };
     const { record, home: shopHome, standby: shopStandby } = shop.traffic;

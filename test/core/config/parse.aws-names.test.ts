@@ -4,7 +4,7 @@ import { parse, stringify } from 'yaml';
 import { getValueAt } from '../../../core/base/config/key-paths.ts';
 import { ConfigSchema } from '../../../core/base/config/schema.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { HOME, STANDBY, YAML } from '../fixture.ts';
+import { EXAMPLE_YAML, HOME, STANDBY } from '../fixture.ts';
 
 const ACCOUNT = '111122223333';
 const UUID = '0d2f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f';
@@ -92,7 +92,7 @@ function put(shop: object, path: string, value: string): void {
 
 /** The example with every kind of thing that AWS names, each under the name or the ARN of the row. */
 function written(form: 'name' | 'arn', change: (shop: ReturnType<typeof parse>) => void = () => undefined): string {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   const { shop } = raw.applications;
   raw.account = ACCOUNT;
   raw.breakGlass = {
@@ -216,10 +216,10 @@ describe('an ARN in place of a resource name', () => {
 });
 
 test('accepts host names with a trailing dot or a `dualstack.` prefix', () => {
-  const { shop, blog } = parse(YAML).applications;
+  const { shop, blog } = parse(EXAMPLE_YAML).applications;
   const hosts = [shop, blog].flatMap(({ traffic }) => [traffic.home.target, traffic.standby.target]);
-  const asShown = hosts.reduce((yaml, host) => yaml.replace(host, `dualstack.${host}.`), YAML);
+  const asShown = hosts.reduce((yaml, host) => yaml.replace(host, `dualstack.${host}.`), EXAMPLE_YAML);
   const read = parseConfig(asShown.replace('record: shop.example.com', 'record: shop.example.com.'));
   expect(read).toMatchObject({ ok: true });
-  expect(read).toEqual(parseConfig(YAML));
+  expect(read).toEqual(parseConfig(EXAMPLE_YAML));
 });

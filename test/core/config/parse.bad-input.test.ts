@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { type ConfigResult, parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const problemsOf = (result: ConfigResult): readonly string[] =>
   result.ok ? [] : result.failure.map((problem) => formatConfigProblem(problem));
@@ -106,7 +106,7 @@ const SLIPS: readonly (readonly [what: string, from: string, to: string, says: s
 ];
 
 describe('mistakes in muster.yaml', () => {
-  const yaml = SLIPS.reduce((text, [, from, to]) => changed(text, from, to), YAML);
+  const yaml = SLIPS.reduce((text, [, from, to]) => changed(text, from, to), EXAMPLE_YAML);
   const problems = problemsOf(parseConfig(yaml));
 
   test.each(SLIPS)('reports a mistake with its line, value and fix: %s', (_, __, to, says) => {
@@ -124,7 +124,7 @@ describe('mistakes in muster.yaml', () => {
 test.each(['https://<host>/healthz', 'https://shop.example.com:port/'])(
   'rejects the malformed health URL %s',
   (url) => {
-    const yaml = YAML.replace(/healthUrl: \S+/, `healthUrl: ${url}`);
+    const yaml = EXAMPLE_YAML.replace(/healthUrl: \S+/, `healthUrl: ${url}`);
     expect(problemsOf(parseConfig(yaml))).toEqual([expect.stringMatching(/healthUrl .*correct its host or port/)]);
   },
 );
@@ -133,7 +133,7 @@ test.each([
   ['applications', 'blog', 'prototype'],
   ['people', 'chen', 'constructor'],
 ])('in `%s`, rejects renaming %s to the reserved name %s', (section, name, reservedName) => {
-  const yaml = changed(YAML, `\n  ${name}:`, `\n  ${reservedName}:`);
+  const yaml = changed(EXAMPLE_YAML, `\n  ${name}:`, `\n  ${reservedName}:`);
   expect(problemsOf(parseConfig(yaml))).toContainEqual(
     expect.stringMatching(new RegExp(`${section}.${reservedName} .*choose another name`)),
   );

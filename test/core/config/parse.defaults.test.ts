@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { config, shop } from '../fixture.ts';
+import { buildTestConfig, getShop } from '../fixture.ts';
 
 /** Written out, not derived: what holds where muster.yaml says nothing, since safety hangs on it. */
 describe('configuration defaults', () => {
   const approvals = (written: object) =>
-    config((raw) => {
+    buildTestConfig((raw) => {
       raw['approvals'] = written;
     }).approvals;
 
@@ -26,23 +26,23 @@ describe('configuration defaults', () => {
   });
 
   test('a person is not an approver by default', () => {
-    expect(config().people['dee']).toMatchObject({ approver: false });
+    expect(buildTestConfig().people['dee']).toMatchObject({ approver: false });
   });
 
   test('by default the standby is pre-warmed for an hour and tasks are not restarted', () => {
-    const app = shop();
+    const app = getShop();
     expect(app).toMatchObject({ prewarm: true, prewarmKept_minutes: 60, restartTasks: false, workers: [] });
     expect(app.listener).toBeUndefined();
   });
 
   test('a service is not a worker by default', () => {
-    expect(shop().services.map((one) => (one.kind === 'ecs' ? one.worker : undefined))).toEqual([false, false]);
+    expect(getShop().services.map((one) => (one.kind === 'ecs' ? one.worker : undefined))).toEqual([false, false]);
   });
 });
 
 test('a worker’s event bus and schedule group default to `default`', () => {
-  const workers = shop(
-    config((raw) => {
+  const workers = getShop(
+    buildTestConfig((raw) => {
       raw.applications.shop['workers'] = [
         { kind: 'eventbridge-rule', name: 'nightly', home: { name: 'nightly' }, standby: { name: 'nightly-usw2' } },
         {

@@ -2,16 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { getRehearsalInterval, getRota } from '../../../core/features/reminders/round.ts';
-import { config, YAML } from '../fixture.ts';
+import { buildTestConfig, EXAMPLE_YAML } from '../fixture.ts';
 
 /** Keys and fixes of what is wrong with this part of the example. */
 function wrong(drills: object): readonly (readonly [string, string])[] {
-  const result = parseConfig(stringify({ ...parse(YAML), drills }));
+  const result = parseConfig(stringify({ ...parse(EXAMPLE_YAML), drills }));
   return result.ok ? [] : result.failure.map(({ key, fix }) => [key, fix] as const);
 }
 
 test('by default drills are due every 90 days and rotate among the approvers', () => {
-  const written = config((raw) => {
+  const written = buildTestConfig((raw) => {
     delete raw['drills'];
   });
   expect(written.drills).toEqual({
@@ -26,7 +26,7 @@ test('by default drills are due every 90 days and rotate among the approvers', (
 test('drills rotate among an application’s own approvers unless `rota` is set', () => {
   const listRota = (drills: object) =>
     getRota(
-      config((raw) => {
+      buildTestConfig((raw) => {
         raw['drills'] = drills;
         raw.applications.shop['approvers'] = ['ana', 'chen'];
       }),
@@ -36,7 +36,7 @@ test('drills rotate among an application’s own approvers unless `rota` is set'
 });
 
 test('an application can override the drill interval', () => {
-  const written = config((raw) => {
+  const written = buildTestConfig((raw) => {
     raw.applications.shop['rehearseEvery_days'] = 30;
   });
   expect(getRehearsalInterval(written, 'shop').every_days).toBe(30);

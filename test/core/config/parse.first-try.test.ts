@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { parse, parseDocument, stringify } from 'yaml';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const problemsOf = (text: string): string => {
   const result = parseConfig(text);
   return result.ok ? '' : result.failure.map((one) => formatConfigProblem(one)).join('\n');
 };
 const changed = (change: (raw: ReturnType<typeof parse>) => void): string => {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   change(raw);
   return stringify(raw);
 };
@@ -47,7 +47,7 @@ test.each([
   ['drill.isolate', true, 'such as `{ subnets: [subnet-0a1b2c3d] }`'],
   ['database.addInstance', 'db.r6g.large', 'such as `{ class: db.r6g.2xlarge }`'],
 ])('%s: %j gets an error that says what to write instead', (key, value, says) => {
-  const document = parseDocument(YAML);
+  const document = parseDocument(EXAMPLE_YAML);
   document.setIn(['applications', 'shop', ...key.split('.')], value);
   expect(problemsOf(String(document)).split('\n')).toEqual([expect.stringContaining(says)]);
 });
@@ -68,7 +68,7 @@ test.each([
   ),
 ])('%s reads an empty list as an empty mapping with a warning, and refuses a list with entries', (key) => {
   const parseWith = (value: unknown) => {
-    const document = parseDocument(YAML);
+    const document = parseDocument(EXAMPLE_YAML);
     document.setIn(key.split('.'), value);
     return parseConfig(String(document));
   };

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 type Person = { aws?: string[] };
 
 /** What is wrong with the example once Chen has these identities in AWS. */
 function problemsOf(aws: string[], breakGlass?: object): readonly { readonly key: string; readonly fix: string }[] {
-  const raw = parse(YAML) as { people: { chen: Person }; breakGlass?: object };
+  const raw = parse(EXAMPLE_YAML) as { people: { chen: Person }; breakGlass?: object };
   raw.people.chen.aws = aws;
   if (breakGlass !== undefined) raw.breakGlass = breakGlass;
   const parsed = parseConfig(stringify(raw));

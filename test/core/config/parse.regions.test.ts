@@ -8,11 +8,11 @@ import {
 } from '../../../core/base/config/regions.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { isKnownRegion } from '../../../simulator/aws/places.ts';
-import { HOME, STANDBY, YAML } from '../fixture.ts';
+import { EXAMPLE_YAML, HOME, STANDBY } from '../fixture.ts';
 
 /** The example with its regions exchanged, also in ARNs and host names. */
 const moved = (home: string, standby: string): string =>
-  YAML.replaceAll('us-east-2', home).replaceAll(HOME, home).replaceAll(STANDBY, standby);
+  EXAMPLE_YAML.replaceAll('us-east-2', home).replaceAll(HOME, home).replaceAll(STANDBY, standby);
 const problemsOf = (yaml: string): Readonly<Record<string, string>> => {
   const result = parseConfig(yaml);
   return result.ok ? {} : Object.fromEntries(result.failure.map(({ key, fix }) => [key, fix]));
@@ -72,7 +72,7 @@ test('a standby in Mexico is valid, with a warning unless it uses API Gateway', 
   const yaml = moved(HOME, 'mx-central-1');
   expect(listWarnings(yaml)).toMatchObject([{ key: 'deployment.entrance' }]);
   expect(listWarnings(yaml.replace(/^deployment:.*/m, '$&\n  entrance: api-gateway'))).toEqual([]);
-  expect(listWarnings(YAML)).toEqual([]);
+  expect(listWarnings(EXAMPLE_YAML)).toEqual([]);
 });
 
 test.each(REGIONS.filter((region) => getRegionPartition(region) === 'aws'))(

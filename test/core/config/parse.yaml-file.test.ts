@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { type ConfigResult, parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const problemsOf = (result: ConfigResult): readonly string[] =>
   result.ok ? [] : result.failure.map((problem) => formatConfigProblem(problem));
 
 /** The example with `from` replaced, which must be there. */
-function changed(from: string, to: string, yaml = YAML): string {
+function changed(from: string, to: string, yaml = EXAMPLE_YAML): string {
   if (!yaml.includes(from)) throw new Error(`the example has no '${from}'`);
   return yaml.replace(from, () => to);
 }
 
 const lineOf = (yaml: string, text: string): number => yaml.slice(0, yaml.indexOf(text)).split('\n').length;
-const TEAM = lineOf(YAML, 'team_id');
-const ANA = lineOf(YAML, 'Ana Souza');
+const TEAM = lineOf(EXAMPLE_YAML, 'team_id');
+const ANA = lineOf(EXAMPLE_YAML, 'Ana Souza');
 const bytes = (text: string, encoding: BufferEncoding = 'utf8'): Buffer => Buffer.from(text, encoding);
 
 describe('file encodings', () => {
@@ -65,9 +65,14 @@ describe('empty or malformed files', () => {
     ['a text that begins with @', changed('Ana Souza', '@ana'), ANA, /quotation marks: YAML uses its first character$/],
     ['a text that begins with !', changed('Ana Souza', '!ana'), ANA, /quotation marks: it begins with '!'$/],
     ['a line too far in', changed('  app_id', '    app_id'), TEAM, /indent the next line like this one$/],
-    ['a code fence', `\`\`\`yaml\n${YAML}\`\`\`\n`, 1, /remove this line/],
-    ['a merge conflict', `<<<<<<< HEAD\n${YAML}`, 1, /resolve the merge conflict/],
-    ['a second document', `${YAML}---\nversion: 1\n`, YAML.split('\n').length, /a second document begins here$/],
+    ['a code fence', `\`\`\`yaml\n${EXAMPLE_YAML}\`\`\`\n`, 1, /remove this line/],
+    ['a merge conflict', `<<<<<<< HEAD\n${EXAMPLE_YAML}`, 1, /resolve the merge conflict/],
+    [
+      'a second document',
+      `${EXAMPLE_YAML}---\nversion: 1\n`,
+      EXAMPLE_YAML.split('\n').length,
+      /a second document begins here$/,
+    ],
   ];
   test.each(broken)('reports malformed YAML as one error with its line and fix: %s', (_, yaml, line, fix) => {
     const result = parseConfig(yaml);
@@ -123,7 +128,7 @@ test('reports a duplicate key with both line numbers', () => {
 });
 
 test('rejects an unquoted account id with a leading zero', () => {
-  const yaml = `account: 012345678901\n${YAML}`;
+  const yaml = `account: 012345678901\n${EXAMPLE_YAML}`;
   expect(problemsOf(parseConfig(yaml))).toEqual([
     "muster.yaml:1: account is 012345678901: write an AWS account's id: 12 digits, in quotation marks",
   ]);

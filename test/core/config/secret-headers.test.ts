@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 const withVerifyLines = (lines: string): string =>
-  YAML.replace('    verify:\n', () => `    verify:\n${lines.replace(/^/gm, '      ')}\n`);
+  EXAMPLE_YAML.replace('    verify:\n', () => `    verify:\n${lines.replace(/^/gm, '      ')}\n`);
 
 function listErrors(yaml: string): readonly string[] {
   const result = parseConfig(yaml);
@@ -40,7 +40,7 @@ test.each<readonly [string, string]>([
   ['a misspelt key', withVerifyLines('haeders: { X-Hush: hush }')],
   ['a guessed key', withVerifyLines('writeHeaders: { X-Hush: hush }')],
   ['a misspelt parent', withVerifyLines('headers: { X-Hush: hush }').replace('  verify:', '  verfy:')],
-  ['a misplaced key', YAML.replace('    verify:\n', '    headers: { X-Hush: hush }\n    verify:\n')],
+  ['a misplaced key', EXAMPLE_YAML.replace('    verify:\n', '    headers: { X-Hush: hush }\n    verify:\n')],
   ['an anchor', `common: &common { X-Hush: hush }\n${withVerifyLines('headers: *common')}`],
   ['a value that begins with *', withVerifyLines('headers:\n  X-Hush: *hush')],
   ['a value that begins with |', withVerifyLines('headers:\n- X-Hush: |hush')],

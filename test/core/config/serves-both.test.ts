@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 import { type Path, problemsOf } from './mistakes.ts';
 
 const EXAMPLE = readFileSync('examples/configs/both.yaml', 'utf8');
@@ -37,7 +37,7 @@ test.each<[string, Path, unknown]>([
 ])('`serves: both` rejects an invalid %s', (key, path, value) => expect(listRefusedKeys(path, value)).toContain(key));
 
 test('`serves: both` rejects the traffic strategy `stop`', () => {
-  const document = parseDocument(YAML);
+  const document = parseDocument(EXAMPLE_YAML);
   document.setIn(['applications', 'shop', 'serves'], 'both');
   expect(problemsOf(String(document)).map(({ key }) => key)).toContain('applications.shop.traffic.strategy');
 });

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 type Change = (shop: ReturnType<typeof parse>, other: ReturnType<typeof parse>) => void;
 
 /** `shop`, and a second application that shares nothing with it but its regions, until `change`. */
 function warningsOf(change: Change): readonly string[] {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   const { shop } = raw.applications;
   const other = JSON.parse(JSON.stringify(shop).replaceAll(/shop|standby(?=-test)/g, 'other'));
   other.traffic.healthCheckId = '7b2f8c5a-8a1f-4f2d-9a68-1b2c3d4e5f60';

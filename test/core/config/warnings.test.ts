@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { YAML } from '../fixture.ts';
+import { EXAMPLE_YAML } from '../fixture.ts';
 
 type Raw = ReturnType<typeof parse>;
 
 function warningsOf(change: (shop: Raw, file: Raw) => void): readonly string[] {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   change(raw.applications.shop, raw);
   const result = parseConfig(stringify(raw));
   if (!result.ok) throw new Error(result.failure.map((problem) => formatConfigProblem(problem)).join('\n'));

@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import type { DrillStepCheck } from '../../../core/base/check-results.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
-import { database, members, STANDBY_CLUSTER, shop } from '../fixture.ts';
+import { getShop, listMembers, observedDatabase, STANDBY_CLUSTER } from '../fixture.ts';
 
-const results = (change: Parameters<typeof database>[0]): readonly DrillStepCheck['result'][] =>
-  getDatabaseRules(shop())
-    .checkStandby(database(change))
+const results = (change: Parameters<typeof observedDatabase>[0]): readonly DrillStepCheck['result'][] =>
+  getDatabaseRules(getShop())
+    .checkStandby(observedDatabase(change))
     .map(({ result }) => result);
 const cluster = (change: object) =>
   known({
@@ -34,10 +34,10 @@ describe('a drill’s check of the cluster, its membership and its lag', () => {
       { standbyCluster: unknown('no answer') },
       ['not-measured', 'not-measured', 'pass'],
     ],
-    ['a cluster that left the global one', { members: members('home').slice(0, 1) }, ['pass', 'fail', 'pass']],
+    ['a cluster that left the global one', { members: listMembers('home').slice(0, 1) }, ['pass', 'fail', 'pass']],
     [
       'a standby that is copied again from the beginning',
-      { members: members('home').map((one) => ({ ...one, synchronization: 'pending-resync' })) },
+      { members: listMembers('home').map((one) => ({ ...one, synchronization: 'pending-resync' })) },
       ['pass', 'fail', 'pass'],
     ],
   ] as const)('a drill grades the standby database: %s', (_, change, expected) => {
@@ -46,7 +46,7 @@ describe('a drill’s check of the cluster, its membership and its lag', () => {
 });
 
 test('a drill only warns about a standby without instances when `addInstance` is configured', () => {
-  const app = { ...shop(), database: { ...shop().database, addInstance: { class: 'db.r6g.large' } } };
-  const [check] = getDatabaseRules(app).checkStandby(database({ standbyCluster: cluster({ instances: [] }) }));
+  const app = { ...getShop(), database: { ...getShop().database, addInstance: { class: 'db.r6g.large' } } };
+  const [check] = getDatabaseRules(app).checkStandby(observedDatabase({ standbyCluster: cluster({ instances: [] }) }));
   expect(JSON.stringify(check)).toMatch(/"warn.*a drill creates none/);
 });

@@ -6,13 +6,13 @@ import type { Side } from '../../../core/base/side.ts';
 import { type DisputeFacts, findDispute, parseKeptDatabase, settleDispute } from '../../../core/data/dispute.ts';
 import { checkWriterRuns } from '../../../core/data/down-writer.ts';
 import { findNewestData, isStandbyDisposable } from '../../../core/data/newest-data.ts';
-import { later, START, shop } from '../fixture.ts';
+import { getShop, START_TIME, timeAt } from '../fixture.ts';
 
-const APP = shop();
-const PROMOTED: LastWriter = { side: 'standby', at: START, id: 'standby' };
-const FAILED_BACK: LastWriter = { side: 'home', at: START, id: 'home' };
+const APP = getShop();
+const PROMOTED: LastWriter = { side: 'standby', at: START_TIME, id: 'standby' };
+const FAILED_BACK: LastWriter = { side: 'home', at: START_TIME, id: 'home' };
 const UNFENCED: LastWriter = { ...PROMOTED, otherSince: 'unfenced' };
-const [TAGGED, NEW] = [{ successorArn: 'home' }, { id: 'new', createdAt: later(60) }];
+const [TAGGED, NEW] = [{ successorArn: 'home' }, { id: 'new', createdAt: timeAt(60) }];
 
 interface State {
   readonly lastWriter?: LastWriter;
@@ -27,7 +27,7 @@ function observe({ lastWriter, home = {}, standby = {}, source }: State) {
     known({
       arn: side,
       id: side,
-      createdAt: later(-60),
+      createdAt: timeAt(-60),
       status: 'available',
       engineVersion: '1',
       instances: [],
@@ -71,7 +71,11 @@ test.each<[string, string, State]>([
   ],
   ['home is new', 'disputed', { lastWriter: PROMOTED, home: NEW }],
   ['an old database took the standby’s name', 'disputed', { lastWriter: PROMOTED, standby: { id: 'other' } }],
-  ['the standby is new, in an old ledger', 'disputed', { lastWriter: { side: 'standby', at: START }, standby: NEW }],
+  [
+    'the standby is new, in an old ledger',
+    'disputed',
+    { lastWriter: { side: 'standby', at: START_TIME }, standby: NEW },
+  ],
   ['a failback left the standby', 'home', { lastWriter: FAILED_BACK, standby: TAGGED }],
   ['home is new since the failback', 'disputed', { lastWriter: FAILED_BACK, standby: TAGGED, home: NEW }],
   ['home is gone since the failback', 'disputed', { lastWriter: FAILED_BACK, standby: TAGGED, home: 'gone' }],
@@ -147,7 +151,7 @@ test.each<[Side, State, RegExp]>([
 
 test.each([
   [undefined, false],
-  [later(60), true],
+  [timeAt(60), true],
 ])('a dispute advises a promote only once the stuck one has ended: %s', (until, isAdvised) => {
   const lastWriter: LastWriter = { ...PROMOTED, otherSince: 'users-stayed', usersStayed: { until, workers: [] } };
   const { next = '' } = findDispute(APP, observe({ lastWriter })) ?? {};

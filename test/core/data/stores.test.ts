@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores, getLargestLoss_s, listStores, NO_STORE_REASON } from '../../../core/data/stores.ts';
-import { config } from '../fixture.ts';
+import { buildTestConfig } from '../fixture.ts';
 
 const bucket = { kind: 's3-bucket', home: 'carts-use1', standby: 'carts-usw2' } as const;
 const table = { kind: 'dynamodb-table', name: 'carts' } as const;
@@ -50,5 +50,5 @@ test.each([
   ['a bucket that is its own copy', [{ ...bucket, standby: 'carts-use1' }], /name the bucket that home’s is copied to/],
   ['an unknown kind', [{ kind: 'efs', name: 'x' }], /write 'dynamodb-table' or 's3-bucket'/],
 ])('a `data` list with %s is refused', (_, data, says) => {
-  expect(() => config((raw) => Object.assign(raw.applications.shop, { data }))).toThrow(says);
+  expect(() => buildTestConfig((raw) => Object.assign(raw.applications.shop, { data }))).toThrow(says);
 });

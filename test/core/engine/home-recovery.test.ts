@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { findHomeRecovery } from '../../../core/engine/home-recovery.ts';
 import type { UsersObserved } from '../../../core/plan/placement/users.ts';
-import { asked } from '../messages-world.ts';
+import { requestedPromote } from '../messages-world.ts';
 import { HOME, STANDBY } from '../placements.ts';
 
 const SERVED = { canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
 
 /** Returns a request about a lost home, after the reconciler has made these observations. */
 function observe(changes: readonly Partial<UsersObserved>[]) {
-  const streams = asked();
+  const streams = requestedPromote();
   for (const change of changes) streams.pass(60).op('users-observed', { ...SERVED, at: streams.now, ...change });
   return streams.operation();
 }

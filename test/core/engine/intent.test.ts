@@ -21,41 +21,41 @@ import { planUnfence } from '../../../core/plan/unfence.ts';
 import { findDueHomeRestore } from '../../../core/reconciler/due.ts';
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import {
-  approvals,
-  approvedBy,
-  end,
-  fenceStep,
-  lifted,
-  noReturn,
-  operationWith,
+  APPROVING_VOTES,
+  approvedAt,
+  buildOperation,
+  fenceLiftedAt,
+  fenceStepDone,
+  noReturnAt,
+  operationEnded,
   promoted,
 } from '../../lambdas/reconciler/operations.ts';
-import { acted, ended } from '../../lambdas/steps/fixture.ts';
+import { stepActing, stepDone } from '../../lambdas/steps/fixture.ts';
 import { givenUp } from '../../lambdas/steps/promotion-events.ts';
 import { FAILOVER, PUT_FLAG } from '../acts.ts';
 import {
   approvedOperation,
-  chain,
-  config,
-  database,
+  buildPlanAndFacts,
+  buildTestConfig,
+  buildTopology,
+  chainEvents,
+  eventAt,
+  getShop,
   HOME,
-  ID,
-  later,
-  members,
-  opening,
-  planned,
-  planned as plannedFor,
+  listMembers,
+  listRequestEvents,
+  OPERATION_ID,
+  observedDatabase,
+  buildPlanAndFacts as plannedFor,
   STANDBY,
-  shop,
   TERMS,
-  timed,
-  topology,
+  timeAt,
 } from '../fixture.ts';
 
-const moved = promoted('draining', [ended('promote-database', 300)]);
+const moved = promoted('draining', [stepDone('promote-database', 300)]);
 /** Its end was not seen: the execution was stopped while Aurora was at work. */
-const cut = operationWith([...approvedBy(60), noReturn(80), end('failed', 400)], approvals);
-const running = operationWith([...approvedBy(60), noReturn(80)], approvals);
+const cut = buildOperation([...approvedAt(60), noReturnAt(80), operationEnded('failed', 400)], APPROVING_VOTES);
+const running = buildOperation([...approvedAt(60), noReturnAt(80)], APPROVING_VOTES);
 
 describe('the intended state of a move', () => {
   test('derives the intended state from the plan if the approval recorded none', () => {
@@ -72,24 +72,28 @@ describe('the intended state of a move', () => {
   test('uses the intended state that the approval recorded', () => {
     const intent = { ...getIntent(moved), fenced: { region: HOME, parts: 'workers' } } as const;
     const data = { round: 1, decision: 'approved', by: [], votes: { seq: 0, mac: '' }, intent } as const;
-    const recorded = operationWith([timed({ type: 'approval-decided', by: 'muster', data }, 60), noReturn(80)]);
+    const recorded = buildOperation([eventAt({ type: 'approval-decided', by: 'muster', data }, 60), noReturnAt(80)]);
     expect([getIntent(recorded), isFencing(recorded)]).toEqual([intent, false]);
   });
   test('the newest move past its point of no return defines the intended state', () => {
-    const approved = operationWith(approvedBy(60), approvals);
+    const approved = buildOperation(approvedAt(60), APPROVING_VOTES);
     expect([running, cut, approved].map((one) => findIntentHolder([one]))).toEqual([running, cut, undefined]);
-    expect(findIntentHolder([approved, operationWith([end('declined', 500)]), moved, cut])).toBe(moved);
+    expect(findIntentHolder([approved, buildOperation([operationEnded('declined', 500)]), moved, cut])).toBe(moved);
   });
   test('a move that found traffic already switched defines the intended state, unless it was aborted', () => {
-    const adopted = operationWith([...approvedBy(60), ended('switch-traffic', 90, 'adopted')], approvals);
+    const adopted = buildOperation([...approvedAt(60), stepDone('switch-traffic', 90, 'adopted')], APPROVING_VOTES);
     expect([findIntentHolder([adopted]), findFenceHolder([adopted])]).toEqual([adopted, adopted]);
     const aborted = { ...adopted, abort: { identity: 'bo' } as Operation['abort'] };
     expect([findIntentHolder([aborted]), findFenceHolder([aborted])]).toEqual([undefined, undefined]);
   });
   test('a move is under way from the end of preflight until the operation ends', () => {
-    const checked = [...approvedBy(60), ended('preflight', 62)];
-    const phases = [approvedBy(60), checked, [...checked, end('failed', 90)]];
-    expect(phases.map((events) => isMoveUnderWay(operationWith(events, approvals)))).toEqual([false, true, false]);
+    const checked = [...approvedAt(60), stepDone('preflight', 62)];
+    const phases = [approvedAt(60), checked, [...checked, operationEnded('failed', 90)]];
+    expect(phases.map((events) => isMoveUnderWay(buildOperation(events, APPROVING_VOTES)))).toEqual([
+      false,
+      true,
+      false,
+    ]);
   });
 });
 
@@ -123,9 +127,9 @@ describe('the fence of an application with a database', () => {
 });
 
 describe('traffic propagation', () => {
-  const switched = operationWith([acted('switch-traffic', PUT_FLAG, 100)]);
+  const switched = buildOperation([stepActing('switch-traffic', PUT_FLAG, 100)]);
   const at = (operation: Operation, seconds: number) =>
-    hasTrafficPropagated(operation, shop(), Date.parse(later(seconds)));
+    hasTrafficPropagated(operation, getShop(), Date.parse(timeAt(seconds)));
   test('a traffic change counts as complete only after its propagation time', () => {
     expect([at(switched, 200), at(switched, 500)]).toEqual([false, true]);
     expect(at(cut, 10)).toBe(true);
@@ -134,7 +138,7 @@ describe('traffic propagation', () => {
 
 describe('the home region during a paused database move', () => {
   const settled = (writer: string) =>
-    timed(
+    eventAt(
       {
         type: 'database-observed',
         by: 'step:promote-database',
@@ -143,15 +147,15 @@ describe('the home region during a paused database move', () => {
       200,
     );
   const paused = (step: StepId) =>
-    timed(
+    eventAt(
       {
         type: 'step-paused',
         by: `step:${step}`,
-        data: { step, why: 'AWS gave it up', deadline: later(9_000), nonce: 'n' },
+        data: { step, why: 'AWS gave it up', deadline: timeAt(9_000), nonce: 'n' },
       },
       210,
     );
-  const withdrawn = timed(
+  const withdrawn = eventAt(
     {
       type: 'step-cancelled',
       by: 'step:promote-database',
@@ -159,41 +163,43 @@ describe('the home region during a paused database move', () => {
     },
     205,
   );
-  const cancelled = [...approvedBy(60), noReturn(80), settled(HOME), withdrawn];
-  const of = (...events: Parameters<typeof operationWith>[0] & object) => operationWith(events, approvals);
+  const cancelled = [...approvedAt(60), noReturnAt(80), settled(HOME), withdrawn];
+  const of = (...events: Parameters<typeof buildOperation>[0] & object) => buildOperation(events, APPROVING_VOTES);
 
   test('home must serve users while a failed database move is paused', () => {
     expect(isHomeNeededToServe(of(...cancelled))).toBe(false);
     expect(isHomeNeededToServe(of(...cancelled, paused('promote-database')))).toBe(true);
-    const resumed = timed(
+    const resumed = eventAt(
       { type: 'step-resumed', by: 'ana', data: { step: 'promote-database', choice: 'retry', by: 'ana' } },
       300,
     );
     expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), resumed))).toBe(false);
-    expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), end('aborted', 300)))).toBe(false);
-  });
-  test('home stays fenced during a pause if the writer has moved or may still move', () => {
-    expect(isHomeNeededToServe(of(...approvedBy(60), noReturn(80), settled(HOME), paused('promote-database')))).toBe(
+    expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), operationEnded('aborted', 300)))).toBe(
       false,
     );
-    expect(isHomeNeededToServe(of(...approvedBy(60), settled(STANDBY), paused('promote-database')))).toBe(false);
-    expect(isHomeNeededToServe(of(...approvedBy(60), paused('promote-database')))).toBe(false);
+  });
+  test('home stays fenced during a pause if the writer has moved or may still move', () => {
+    expect(isHomeNeededToServe(of(...approvedAt(60), noReturnAt(80), settled(HOME), paused('promote-database')))).toBe(
+      false,
+    );
+    expect(isHomeNeededToServe(of(...approvedAt(60), settled(STANDBY), paused('promote-database')))).toBe(false);
+    expect(isHomeNeededToServe(of(...approvedAt(60), paused('promote-database')))).toBe(false);
   });
   test('a paused, failed database move does not count as under way', () => {
-    const begun = [fenceStep('fenced', 70), ...cancelled];
+    const begun = [fenceStepDone('fenced', 70), ...cancelled];
     expect([isMoveUnderWay(of(...begun)), isMoveUnderWay(of(...begun, paused('promote-database')))]).toEqual([
       true,
       false,
     ]);
   });
   test('retrying the database move reinstates the fence', () => {
-    const again = of(...cancelled, paused('promote-database'), lifted(220), noReturn(400));
+    const again = of(...cancelled, paused('promote-database'), fenceLiftedAt(220), noReturnAt(400));
     expect(again.home.fenceLifted).toBeUndefined();
     expect(findFenceHolder([again])).toBe(again);
     // Checks from before home was opened prove nothing.
-    expect(getLatestFenceVerdict(of(...cancelled, fenceStep('fenced', 70), lifted(220), noReturn(400)))?.fence).toBe(
-      'unknown',
-    );
+    expect(
+      getLatestFenceVerdict(of(...cancelled, fenceStepDone('fenced', 70), fenceLiftedAt(220), noReturnAt(400)))?.fence,
+    ).toBe('unknown');
   });
 });
 
@@ -201,15 +207,15 @@ describe('an unfence', () => {
   const planned = (writer: 'home' | 'standby', change = {}) =>
     planUnfence(
       'shop',
-      shop(),
-      topology('healthy', { database: known(database({ members: members(writer), ...change })) }),
+      getShop(),
+      buildTopology('healthy', { database: known(observedDatabase({ members: listMembers(writer), ...change })) }),
     );
-  const none = planUnfence('shop', shop(), topology('healthy', { database: undefined }));
+  const none = planUnfence('shop', getShop(), buildTopology('healthy', { database: undefined }));
   const parts = (result: PlanResult) => {
     if (!result.ok) throw new Error('it is never refused');
     return result.value;
   };
-  const rule = { ...config().approvals.promote, people: 2, requesterCounts: false };
+  const rule = { ...buildTestConfig().approvals.promote, people: 2, requesterCounts: false };
   const people = (result: PlanResult) =>
     getApprovalRule({ plan: parts(result).plan, request: { terms: { ...TERMS, rule } } });
 
@@ -224,11 +230,15 @@ describe('an unfence', () => {
   });
   test.each([
     ['the writer is in the standby', planned('standby'), `the writer is in ${STANDBY}`],
-    ['the standby was detached', planned('home', { members: members('home').slice(0, 1) }), 'a database of its own'],
+    [
+      'the standby was detached',
+      planned('home', { members: listMembers('home').slice(0, 1) }),
+      'a database of its own',
+    ],
     ['the database moves', planned('home', { status: 'failing-over' }), 'failing-over'],
     [
       'it is not known who writes',
-      planUnfence('shop', shop(), topology('healthy', { database: unknown('RDS is silent') })),
+      planUnfence('shop', getShop(), buildTopology('healthy', { database: unknown('RDS is silent') })),
       'RDS is silent',
     ],
   ])('an unfence needs the full quorum and a typed confirmation if %s', (_, result, why) => {
@@ -241,8 +251,8 @@ describe('an unfence', () => {
     const { plan, facts } = parts(planned('home'));
     const look = (writer: 'home' | 'standby') =>
       findApprovalInvalidation(plan, facts, {
-        database: known(database({ members: members(writer) })),
-        at: later(10),
+        database: known(observedDatabase({ members: listMembers(writer) })),
+        at: timeAt(10),
         homeResponse: 'not-asked',
       });
     expect(look('home')).toBeUndefined();
@@ -251,53 +261,59 @@ describe('an unfence', () => {
     expect(
       findApprovalInvalidation(parts(planned('standby')).plan, facts, {
         database: undefined,
-        at: later(10),
+        at: timeAt(10),
         homeResponse: 'silent',
       }),
     ).toBe(undefined);
   });
   test('an unfence operation leaves the earlier move’s fence in force until the lift is recorded', () => {
     const { plan } = parts(planned('standby'));
-    const asked = { ...operationWith([...approvedBy(60), noReturn(80)], approvals), plan };
-    const over = { ...operationWith([...approvedBy(60), noReturn(80), end('succeeded', 90)], approvals), plan };
+    const asked = { ...buildOperation([...approvedAt(60), noReturnAt(80)], APPROVING_VOTES), plan };
+    const over = {
+      ...buildOperation([...approvedAt(60), noReturnAt(80), operationEnded('succeeded', 90)], APPROVING_VOTES),
+      plan,
+    };
     expect(findFenceHolder([asked, moved])).toBe(moved);
     expect(findFenceHolder([over, moved])).toBe(moved);
     expect(findDecidingOperation([over, moved])).toBe(moved);
-    const free = promoted('draining', [ended('promote-database', 300), lifted(500)]);
+    const free = promoted('draining', [stepDone('promote-database', 300), fenceLiftedAt(500)]);
     expect(findFenceHolder([over, free])).toBeUndefined();
-    expect(findDueHomeRestore([over, free], Date.parse(later(520)))).toBe(free);
-    expect(findDueHomeRestore([asked, free], Date.parse(later(520)))).toBe(free);
+    expect(findDueHomeRestore([over, free], Date.parse(timeAt(520)))).toBe(free);
+    expect(findDueHomeRestore([asked, free], Date.parse(timeAt(520)))).toBe(free);
   });
 });
 
 test('a reinstated fence can be lifted a second time', () => {
-  const events = [...approvedBy(60), lifted(220), noReturn(400), lifted(600)];
-  expect(operationWith(events, approvals).home.fenceLifted?.at).toBe(later(600));
-  const fencedAgain = operationWith(events.slice(0, -1), approvals);
-  const op = [220, 600].map((seconds) => ({ type: 'fence-lifted', at: later(seconds) }) as const);
+  const events = [...approvedAt(60), fenceLiftedAt(220), noReturnAt(400), fenceLiftedAt(600)];
+  expect(buildOperation(events, APPROVING_VOTES).home.fenceLifted?.at).toBe(timeAt(600));
+  const fencedAgain = buildOperation(events.slice(0, -1), APPROVING_VOTES);
+  const op = [220, 600].map((seconds) => ({ type: 'fence-lifted', at: timeAt(seconds) }) as const);
   expect(isFenceLifted(op, fencedAgain)).toBe(true);
   expect(isFenceLifted(op.slice(0, -1), fencedAgain)).toBe(false);
 });
 
 test.each([
   [4, undefined],
-  [3, later(220)],
+  [3, timeAt(220)],
 ])('in ledger version %i, an irreversible call after a lifted fence leaves the lift time at %s', (v, liftedAt) => {
-  const { plan, facts } = planned();
-  const records = chain(`op#${STANDBY}#${ID}`, [
-    ...opening(plan, facts),
-    ...approvedBy(60),
-    lifted(220),
-    noReturn(400),
+  const { plan, facts } = buildPlanAndFacts();
+  const records = chainEvents(`op#${STANDBY}#${OPERATION_ID}`, [
+    ...listRequestEvents(plan, facts),
+    ...approvedAt(60),
+    fenceLiftedAt(220),
+    noReturnAt(400),
   ]);
   const events = records.map(({ event }) => ({ ...event, v }));
-  expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
+  expect(foldOperation(OPERATION_ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
 });
 
 test('a call after a lifted fence renews the fence, even if AWS gives that call up', () => {
-  const first = [...approvedBy(60), noReturn(80), givenUp(FAILOVER, 200), lifted(220)];
-  expect(operationWith(first, approvals).home.fenceLifted?.at).toBe(later(220));
-  const { home, noReturn: standing } = operationWith([...first, noReturn(400), givenUp(FAILOVER, 500)], approvals);
-  expect([standing, home.fenceLifted, home.fencedSince]).toEqual([undefined, undefined, later(400)]);
-  expect(isFenceLifted([{ type: 'fence-lifted', at: later(220) }], { home })).toBe(false);
+  const first = [...approvedAt(60), noReturnAt(80), givenUp(FAILOVER, 200), fenceLiftedAt(220)];
+  expect(buildOperation(first, APPROVING_VOTES).home.fenceLifted?.at).toBe(timeAt(220));
+  const { home, noReturn: standing } = buildOperation(
+    [...first, noReturnAt(400), givenUp(FAILOVER, 500)],
+    APPROVING_VOTES,
+  );
+  expect([standing, home.fenceLifted, home.fencedSince]).toEqual([undefined, undefined, timeAt(400)]);
+  expect(isFenceLifted([{ type: 'fence-lifted', at: timeAt(220) }], { home })).toBe(false);
 });

@@ -1,18 +1,18 @@
 import type { EventData } from '../../../core/engine/ledger/ledger.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { digest, later, NONCE, planned, timed } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, hashText, NONCE, timeAt } from '../fixture.ts';
 
-export type Timed = ReturnType<typeof timed>;
-export const { plan: PLAN, facts: FACTS } = planned();
-export const PLAN_HASH = hashPlan(PLAN, digest);
+export type Timed = ReturnType<typeof eventAt>;
+export const { plan: PLAN, facts: FACTS } = buildPlanAndFacts();
+export const PLAN_HASH = hashPlan(PLAN, hashText);
 
 /** A later question, open for 15 minutes, by default about the first plan. */
 export const ask = (round: number, seconds: number, more: Partial<EventData['approval-asked']> = {}): Timed =>
-  timed(
+  eventAt(
     {
       type: 'approval-asked',
       by: 'step:promote-database',
-      data: { round, planHash: PLAN_HASH, deadline: later(seconds + 900), why: 'again', nonce: NONCE, ...more },
+      data: { round, planHash: PLAN_HASH, deadline: timeAt(seconds + 900), why: 'again', nonce: NONCE, ...more },
     },
     seconds,
   );
@@ -23,10 +23,13 @@ export const decide = (
   seconds: number,
   by: readonly string[] = [],
 ): Timed =>
-  timed({ type: 'approval-decided', by: 'muster', data: { round, decision, by, votes: { seq: 0, mac: '' } } }, seconds);
+  eventAt(
+    { type: 'approval-decided', by: 'muster', data: { round, decision, by, votes: { seq: 0, mac: '' } } },
+    seconds,
+  );
 
 export const page = (round: number, stage: number, seconds: number): Timed =>
-  timed({ type: 'approval-paged', by: 'muster', data: { round, stage, stages: 2, why: 'no answer' } }, seconds);
+  eventAt({ type: 'approval-paged', by: 'muster', data: { round, stage, stages: 2, why: 'no answer' } }, seconds);
 
 export const failPage = (round: number, stage: number, seconds: number): Timed =>
-  timed({ type: 'approval-page-failed', by: 'muster', data: { round, stage, error: 'no' } }, seconds);
+  eventAt({ type: 'approval-page-failed', by: 'muster', data: { round, stage, error: 'no' } }, seconds);

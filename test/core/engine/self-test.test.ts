@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { getOperationConfig, SELF_TEST_USER } from '../../../core/engine/self-test.ts';
 import { parseSelfTestRequest } from '../../../core/slack/self-test-request.ts';
-import { config } from '../fixture.ts';
+import { buildTestConfig } from '../fixture.ts';
 
-const CONFIG = config();
+const CONFIG = buildTestConfig();
 
 describe('the requests that the self-test’s key allows', () => {
   const id = 'self-test-20261121-0917-7f3a';

@@ -13,23 +13,32 @@ import {
   planRollback,
   planWorkerRestart,
 } from '../../../core/engine/undo.ts';
-import { end, lifted, noReturn, operationWith, undone } from '../../lambdas/reconciler/operations.ts';
-import { acted } from '../../lambdas/steps/fixture.ts';
-import { END, notAdjusted, resource } from '../acts.ts';
-import { HOME, later, STANDBY, timed } from '../fixture.ts';
+import {
+  buildOperation,
+  fenceLiftedAt,
+  noReturnAt,
+  operationEnded,
+  undone,
+} from '../../lambdas/reconciler/operations.ts';
+import { stepActing } from '../../lambdas/steps/fixture.ts';
+import { END_OPERATION, notAdjusted, parseResource } from '../acts.ts';
+import { eventAt, HOME, STANDBY, timeAt } from '../fixture.ts';
 import { withWorkers } from '../placed.ts';
 
 const app = { ...withWorkers(), fence: { listeners: ['first', 'second'] } } as ApplicationConfig;
 const changeOf = (words: string, region: string, before: unknown = 'old', more: Partial<Change> = {}): Change => ({
-  resource: resource(words),
+  resource: parseResource(words),
   region,
   before,
   after: 'new',
   ...more,
 });
-const byStep = (step: StepId, seconds: number, change?: Change) => acted(step, END, seconds, change);
+const byStep = (step: StepId, seconds: number, change?: Change) => stepActing(step, END_OPERATION, seconds, change);
 const byReconciler = (seconds: number, change: Change, runsTwice?: true) =>
-  timed({ type: 'fence-acting', by: 'muster', data: { act: END, change, ...(runsTwice && { runsTwice }) } }, seconds);
+  eventAt(
+    { type: 'fence-acting', by: 'muster', data: { act: END_OPERATION, change, ...(runsTwice && { runsTwice }) } },
+    seconds,
+  );
 const format = (settings: readonly DesiredSetting[]): string[] =>
   settings.map(({ kind, change, side, role }) => `${kind} ${change.resource.name} ${side} ${role}`);
 const listValues = (settings: readonly DesiredSetting[]): unknown[] => settings.map(({ change }) => change.before);
@@ -41,7 +50,7 @@ const BACK = { from: STANDBY, to: HOME };
 const call = { do: 'run' } as OwnStepEvent;
 
 describe('a rollback', () => {
-  const plan = (...events: ReturnType<typeof timed>[]) => planRollback(operationWith(events), app);
+  const plan = (...events: ReturnType<typeof eventAt>[]) => planRollback(buildOperation(events), app);
   const begun = [
     byStep('prewarm', 10, changeOf('ecs web', STANDBY)),
     byStep('fence', 70, changeOf('listener second', HOME)),
@@ -69,7 +78,7 @@ describe('a rollback', () => {
     ]);
   });
   test('a rollback reverts nothing after the point of no return', () => {
-    expect(plan(...begun, noReturn(90))).toEqual([]);
+    expect(plan(...begun, noReturnAt(90))).toEqual([]);
   });
   test.each([
     ['a step that is never rolled back', byStep('own-ready', 80, changeOf('function f', STANDBY, 'old', { call }))],
@@ -80,7 +89,7 @@ describe('a rollback', () => {
     expect(plan(event)).toEqual([]);
   });
   test('rolling back a failback restores the standby’s capacity and returns home to idle', () => {
-    const failback = operationWith([
+    const failback = buildOperation([
       byStep('scale-out', 70, changeOf('ecs web', HOME)),
       byStep('scale-out', 71, changeOf('ecs orders', HOME)),
       byStep('stop-writes', 80, changeOf('ecs orders', STANDBY)),
@@ -92,7 +101,7 @@ describe('a rollback', () => {
     ]);
   });
   test('rolling back a drill deletes its test record and keeps the reconciler’s changes', () => {
-    const drill = operationWith([
+    const drill = buildOperation([
       byStep('test-record', 70, changeOf('test-record drill.example', STANDBY)),
       byReconciler(80, changeOf('ecs web', STANDBY)),
     ]);
@@ -111,29 +120,35 @@ describe('a rollback', () => {
 });
 
 describe('the restore of home', () => {
-  const stopping = (before: string, seconds: number, ...more: ReturnType<typeof timed>[]) =>
-    operationWith([byStep('fence', seconds, changeOf('ecs web', HOME, before)), ...more]);
-  const failback = withPlan(operationWith([byStep('stop-writes', 70, changeOf('ecs web', STANDBY))]), BACK);
+  const stopping = (before: string, seconds: number, ...more: ReturnType<typeof eventAt>[]) =>
+    buildOperation([byStep('fence', seconds, changeOf('ecs web', HOME, before)), ...more]);
+  const failback = withPlan(buildOperation([byStep('stop-writes', 70, changeOf('ecs web', STANDBY))]), BACK);
 
   test.each<[string, Operation, string]>([
-    ['failed', stopping('older', 70, end('failed', 90)), 'older'],
+    ['failed', stopping('older', 70, operationEnded('failed', 90)), 'older'],
     ['was rolled back in part', stopping('older', 70, undone([notAdjusted('ecs web')], 90)), 'older'],
     ['was rolled back', stopping('older', 70, undone([], 90)), 'own'],
-    ['succeeded', stopping('older', 70, end('succeeded', 90)), 'own'],
-    ['had its fence lifted', stopping('older', 70, lifted(90)), 'own'],
+    ['succeeded', stopping('older', 70, operationEnded('succeeded', 90)), 'own'],
+    ['had its fence lifted', stopping('older', 70, fenceLiftedAt(90)), 'own'],
     ['left the other region', failback, 'own'],
   ])('chooses which recorded capacity to restore at home when an earlier operation %s', (_, older, expected) => {
-    expect(listValues(planHomeRestore([stopping('own', 500, lifted(600)), older], app))).toEqual([expected]);
+    expect(listValues(planHomeRestore([stopping('own', 500, fenceLiftedAt(600)), older], app))).toEqual([expected]);
   });
   test('restoring home reverts only the changes in the home region', () => {
-    const own = stopping('own', 70, byStep('scale-out', 80, changeOf('ecs web', STANDBY)), undone([], 90), lifted(99));
+    const own = stopping(
+      'own',
+      70,
+      byStep('scale-out', 80, changeOf('ecs web', STANDBY)),
+      undone([], 90),
+      fenceLiftedAt(99),
+    );
     expect(format(planHomeRestore([own], app))).toEqual(['service web home active']);
     expect(planHomeRestore([], app)).toEqual([]);
   });
 });
 
 describe('worker restart after the application returns to its intended region', () => {
-  const operation = operationWith([
+  const operation = buildOperation([
     byReconciler(500, changeOf('ecs web', STANDBY)),
     byReconciler(510, changeOf('eventbridge-rule nightly', STANDBY), true),
     byReconciler(520, changeOf('ecs orders', HOME), true),
@@ -146,9 +161,9 @@ describe('worker restart after the application returns to its intended region', 
     ]);
   });
   test('does not restart workers that were handled when the application last returned', () => {
-    const backBefore = { ...operation, home: { ...operation.home, intentMetAt: later(510) } };
+    const backBefore = { ...operation, home: { ...operation.home, intentMetAt: timeAt(510) } };
     expect(format(planWorkerRestart(backBefore, app))).toEqual(['service orders standby active']);
-    expect(listFenceActsInForce(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(later));
+    expect(listFenceActsInForce(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(timeAt));
   });
 });
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { listUserImpactTimes } from '../../../core/engine/users.ts';
-import { asked, NONCE } from '../messages-world.ts';
+import { NONCE, requestedPromote } from '../messages-world.ts';
 
 test('a planned fence does not count as interrupting users once the move becomes a forced one', () => {
-  const forced = asked().approve().pass(5).start('fence', 'us-east-1');
-  const planned = asked({ verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } })
+  const forced = requestedPromote().approve().pass(5).start('fence', 'us-east-1');
+  const planned = requestedPromote({ verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } })
     .approve()
     .pass(5)
     .start('fence', 'us-east-1');

@@ -9,14 +9,14 @@ import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
 import { renderNextButtons } from '../../../core/features/status/buttons.ts';
 import { findRegionChosenByHand } from '../../../core/plan/placement/moved-by-hand.ts';
 import { sendWriteRequest } from '../../../lambdas/aws/write-request.ts';
-import { shop } from '../fixture.ts';
-import { config } from '../messages-world.ts';
-import { HOME, placementOf, STANDBY } from '../placements.ts';
-import { statusOf } from '../status-world.ts';
+import { getShop } from '../fixture.ts';
+import { TEAM_CONFIG } from '../messages-world.ts';
+import { buildPlacement, HOME, STANDBY } from '../placements.ts';
+import { buildShopStatus } from '../status-world.ts';
 
 const withMode = (mode: 'observe' | 'drill') => ({
-  ...config,
-  applications: { shop: { ...(config.applications['shop'] ?? shop()), mode } },
+  ...TEAM_CONFIG,
+  applications: { shop: { ...(TEAM_CONFIG.applications['shop'] ?? getShop()), mode } },
 });
 
 test.each([
@@ -38,12 +38,12 @@ test.each([
 test.each(['observe', 'drill'] as const)(
   'with mode: %s, Muster sends no test write and offers no move',
   async (mode) => {
-    const verify = { ...shop().verify, writeUrl: 'https://localhost/write', resolvers: ['127.0.0.1'] };
-    expect(await sendWriteRequest({ ...shop(), mode, verify }, 1)).toEqual({
+    const verify = { ...getShop().verify, writeUrl: 'https://localhost/write', resolvers: ['127.0.0.1'] };
+    expect(await sendWriteRequest({ ...getShop(), mode, verify }, 1)).toEqual({
       isSent: false,
       why: `Muster sends no test write with mode: ${mode}`,
     });
-    const status = statusOf({}, withMode(mode));
+    const status = buildShopStatus({}, withMode(mode));
     expect(status).toMatchObject({ mode, says: expect.stringContaining('Muster cannot move it') });
     expect(renderNextButtons(status)).toEqual([]);
     expect(renderRunbook(withMode(mode), 'shop')[0]?.text).not.toMatch(/\/dr (promote|failback)/);
@@ -56,18 +56,18 @@ test('a drill is due only if the mode allows one', () => {
 });
 
 test('a manual move counts only in observe or drill mode, and once both users and the writer have moved', () => {
-  const app = { ...shop(), mode: 'observe' } as const;
-  const moved = placementOf({ writer: STANDBY, dns: [STANDBY] });
+  const app = { ...getShop(), mode: 'observe' } as const;
+  const moved = buildPlacement({ writer: STANDBY, dns: [STANDBY] });
   expect(findRegionChosenByHand(app, moved)).toBe(STANDBY);
-  expect(findRegionChosenByHand(shop(), moved)).toBeUndefined();
-  expect(findRegionChosenByHand(app, placementOf({ writer: HOME, dns: [STANDBY] }))).toBeUndefined();
-  expect(findRegionChosenByHand(app, placementOf({ writer: STANDBY, dns: [HOME] }))).toBeUndefined();
+  expect(findRegionChosenByHand(getShop(), moved)).toBeUndefined();
+  expect(findRegionChosenByHand(app, buildPlacement({ writer: HOME, dns: [STANDBY] }))).toBeUndefined();
+  expect(findRegionChosenByHand(app, buildPlacement({ writer: STANDBY, dns: [HOME] }))).toBeUndefined();
 });
 
 test('the cost of an outage advises a promote only if Muster may move the application', () => {
   const now = { since: '2026-01-01T03:00:00Z', soFar: 100, move_s: null };
   const costs = [{ application: 'shop', outage: { total: 1 } as OutageCost, perHour: 600, now, standby: null }];
-  expect(formatCostReport(costs, config, now.since)).toContain('Promote now');
+  expect(formatCostReport(costs, TEAM_CONFIG, now.since)).toContain('Promote now');
   expect(formatCostReport(costs, withMode('drill'), now.since)).toMatch(
     /hour\. Muster cannot move shop.*runbook shop`\.$/,
   );
@@ -80,8 +80,8 @@ test.each([
 ] as const)(
   'the readiness verdict for an observed instance %s, given a cluster "blog" in mode %s, is `%s`',
   async (id, mode, verdict) => {
-    const app = { ...shop(), mode: 'observe' } as const;
-    const fleet = { shop: app, blog: { ...shop(), mode, database: { ...shop().database, home: 'blog' } } };
+    const app = { ...getShop(), mode: 'observe' } as const;
+    const fleet = { shop: app, blog: { ...getShop(), mode, database: { ...getShop().database, home: 'blog' } } };
     const read = (async () => ({
       DBClusterMembers: [{ DBInstanceIdentifier: id }],
     })) as ReadAws;

@@ -6,9 +6,10 @@ import { HELPERS_BASH } from '../../../core/features/runbook/bash/helpers.ts';
 import { renderOwnStepsBash } from '../../../core/features/runbook/own-steps.ts';
 import { describeSteps } from '../../../core/operations/describe.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { config, digest, planned, shop, YAML } from '../fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, EXAMPLE_YAML, getShop, hashText } from '../fixture.ts';
 
-const withSteps = (steps: object) => config(({ applications }) => void Object.assign(applications.shop, { steps }));
+const withSteps = (steps: object) =>
+  buildTestConfig(({ applications }) => void Object.assign(applications.shop, { steps }));
 const PODS = { title: 'Pods', function: 'pods' };
 
 test.each([
@@ -29,7 +30,7 @@ test.each([
     /account 999988887777/,
   ],
 ])('rejects an invalid custom step (case %#): %s', (step, key, fix) => {
-  const yaml = `account: "111122223333"\n${YAML.replace('  shop:\n', `  shop:\n    steps:\n      ${step}\n`)}`;
+  const yaml = `account: "111122223333"\n${EXAMPLE_YAML.replace('  shop:\n', `  shop:\n    steps:\n      ${step}\n`)}`;
   const line = yaml.split('\n').indexOf(`      ${step}`) + 1;
   expect(parseConfig(yaml)).toMatchObject({
     failure: [{ line, key: expect.stringContaining(`applications.shop.${key}`), fix: expect.stringMatching(fix) }],
@@ -38,21 +39,24 @@ test.each([
 
 test('changing a custom step changes the plan’s hash', () => {
   const files = [
-    config(),
+    buildTestConfig(),
     ...[PODS, { ...PODS, function: 'other' }, { ...PODS, undo: true }].map((capacity) => withSteps({ capacity })),
   ];
   const hashes = files.map((file) =>
-    hashPlan({ ...planned().plan, terms: hashTerms(createTerms(file, 'promote', 'shop'), digest) }, digest),
+    hashPlan(
+      { ...buildPlanAndFacts().plan, terms: hashTerms(createTerms(file, 'promote', 'shop'), hashText) },
+      hashText,
+    ),
   );
   expect(new Set(hashes).size).toBe(files.length);
-  expect(shop()).not.toHaveProperty('steps');
+  expect(getShop()).not.toHaveProperty('steps');
 });
 
 test('a plan lists the applicable custom steps by title in execution order', () => {
-  const app = shop(
+  const app = getShop(
     withSteps({ capacity: PODS, ready: { title: 'Bank', ask: 'Open?' }, served: { ...PODS, on: ['failback'] } }),
   );
-  const titles = describeSteps(planned('healthy').plan, app).flatMap(({ step, description }) =>
+  const titles = describeSteps(buildPlanAndFacts('healthy').plan, app).flatMap(({ step, description }) =>
     description.applies ? [step.title] : [],
   );
   expect(titles.join(', ')).toMatch(
@@ -61,7 +65,7 @@ test('a plan lists the applicable custom steps by title in execution order', () 
 });
 
 test('a runbook script prints each custom step and waits for confirmation', () => {
-  const app = shop(withSteps({ capacity: PODS, ready: { title: "It's $(ours)", ask: 'Is `it` open?' } }));
+  const app = getShop(withSteps({ capacity: PODS, ready: { title: "It's $(ours)", ask: 'Is `it` open?' } }));
   const run = (script: string, input = '') => spawnSync('bash', ['-c', script], { input, encoding: 'utf8' });
   const script = `${HELPERS_BASH}\n${renderOwnStepsBash('shop', app, 'standby')}\nMETHOD=failover; run_own_served; run_own_capacity; run_own_ready`;
   const { status, stdout } = run(script, 'yes\nno\n');

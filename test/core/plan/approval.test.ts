@@ -3,8 +3,17 @@ import type { ClusterObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { findApprovalInvalidation, getTypedConfirmation } from '../../../core/plan/approval.ts';
 import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
-import { config, database, later, members, planned, STANDBY_CLUSTER, shop, type topology } from '../fixture.ts';
-import { naming } from '../naming.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  type buildTopology,
+  getShop,
+  listMembers,
+  observedDatabase,
+  STANDBY_CLUSTER,
+  timeAt,
+} from '../fixture.ts';
+import { textContaining } from '../text-containing.ts';
 
 const instances = (...statuses: string[]) =>
   statuses.map((status, index) => ({ id: `shop-usw2-${index + 1}`, status }));
@@ -17,15 +26,15 @@ const cluster = (change: Partial<ClusterObserved>) =>
     memberOf: 'shop',
     ...change,
   });
-const homeAlone = members('home').slice(0, 1);
-const seeing = (change: Parameters<typeof database>[0]) => ({ database: known(database(change)) });
+const homeAlone = listMembers('home').slice(0, 1);
+const seeing = (change: Parameters<typeof observedDatabase>[0]) => ({ database: known(observedDatabase(change)) });
 describe('the approval', () => {
-  const { plan, facts } = planned('lost');
+  const { plan, facts } = buildPlanAndFacts('lost');
   const voided = (
-    seen: ReturnType<typeof topology>['database'],
+    seen: ReturnType<typeof buildTopology>['database'],
     { of = plan, from = facts, home = 'silent' }: { of?: Plan; from?: PlanFacts; home?: 'silent' | 'answered' } = {},
-  ) => findApprovalInvalidation(of, from, { database: seen, at: later(30), homeResponse: home });
-  const now = (change: Parameters<typeof database>[0] = {}) => known(database(change));
+  ) => findApprovalInvalidation(of, from, { database: seen, at: timeAt(30), homeResponse: home });
+  const now = (change: Parameters<typeof observedDatabase>[0] = {}) => known(observedDatabase(change));
   test('an approval stays valid while nothing has changed', () => {
     expect(voided(now())).toBeUndefined();
     expect(voided(undefined)).toBeUndefined();
@@ -35,21 +44,23 @@ describe('the approval', () => {
     expect(voided(now({ lag: unknown('silent') }))).toBeUndefined();
   });
   test('an approval becomes invalid when the writer changes', () => {
-    expect(voided(now({ members: members('standby') }))).toMatch(/shop-usw2/);
+    expect(voided(now({ members: listMembers('standby') }))).toMatch(/shop-usw2/);
   });
   test('an approval becomes invalid when the target leaves the global cluster or starts to resynchronise', () => {
     const left = now({ members: homeAlone, standbyCluster: cluster({ memberOf: 'other' }) });
     expect(voided(left)).toBeDefined();
-    const behind = members('home').map((one) => (one.isWriter ? one : { ...one, synchronization: 'pending-resync' }));
-    expect(voided(now({ members: behind }), { of: planned('healthy').plan })).toBeDefined();
+    const behind = listMembers('home').map((one) =>
+      one.isWriter ? one : { ...one, synchronization: 'pending-resync' },
+    );
+    expect(voided(now({ members: behind }), { of: buildPlanAndFacts('healthy').plan })).toBeDefined();
   });
   test('an approval that assumed an already moved writer becomes invalid when the writer is back home', () => {
-    const there = planned('lost', { topology: seeing({ members: members('standby') }) }).plan;
-    expect(voided(now({ members: members('standby') }), { of: there })).toBeUndefined();
+    const there = buildPlanAndFacts('lost', { topology: seeing({ members: listMembers('standby') }) }).plan;
+    expect(voided(now({ members: listMembers('standby') }), { of: there })).toBeUndefined();
     expect(voided(now(), { of: there })).toMatch(/shop-use1/);
-    const underWay = planned('lost', { topology: seeing({ status: 'failing-over' }) }).plan;
+    const underWay = buildPlanAndFacts('lost', { topology: seeing({ status: 'failing-over' }) }).plan;
     expect(voided(now({ status: 'failing-over' }), { of: underWay })).toBeUndefined();
-    expect(voided(now({ members: members('standby') }), { of: underWay })).toBeUndefined();
+    expect(voided(now({ members: listMembers('standby') }), { of: underWay })).toBeUndefined();
     expect(voided(now(), { of: underWay })).toBeDefined();
   });
   test('an approval becomes invalid when the target cluster changes', () => {
@@ -61,32 +72,32 @@ describe('the approval', () => {
     const answers = { home: 'answered' } as const;
     // The first look proves that all was copied until 10.2 s before the draft, so that 40.2 s may be lost now.
     expect(voided(lagging(95_000), answers)).toBeUndefined();
-    const healthy = planned('healthy');
-    const old = planned('lost', { topology: seeing({ lag: known({ lag_ms: 0, age_s: 40 }) }) });
+    const healthy = buildPlanAndFacts('healthy');
+    const old = buildPlanAndFacts('lost', { topology: seeing({ lag: known({ lag_ms: 0, age_s: 40 }) }) });
     expect(voided(lagging(60_000), { of: old.plan, from: old.facts, home: 'answered' })).toBeUndefined();
     expect(voided(lagging(60_500), { of: old.plan, from: old.facts, home: 'answered' })).toEqual(
-      naming('61 s', '60 s'),
+      textContaining('61 s', '60 s'),
     );
     const blind = now({ lag: unknown('silent') });
-    expect(voided(blind, { of: old.plan, from: old.facts, home: 'answered' })).toEqual(naming('70 s'));
+    expect(voided(blind, { of: old.plan, from: old.facts, home: 'answered' })).toEqual(textContaining('70 s'));
     expect(voided(blind, { of: old.plan, from: old.facts, home: 'silent' })).toBeUndefined();
     // Nor does it shrink because the database cannot be seen at all.
     const unseen = unknown('silent');
-    expect(voided(unseen, { of: old.plan, from: old.facts, home: 'answered' })).toEqual(naming('70 s'));
+    expect(voided(unseen, { of: old.plan, from: old.facts, home: 'answered' })).toEqual(textContaining('70 s'));
     expect(voided(unseen, { of: old.plan, from: old.facts, home: 'silent' })).toBeUndefined();
     expect(voided(unseen, { of: healthy.plan, from: healthy.facts, ...answers })).toBeUndefined();
     expect(voided(lagging(61_000), { of: healthy.plan, from: healthy.facts, ...answers })).toBeUndefined();
   });
   test('an approval of an unknown loss stays valid at any lag', () => {
-    const blind = planned('lost', { topology: seeing({ lag: unknown('silent') }) });
+    const blind = buildPlanAndFacts('lost', { topology: seeing({ lag: unknown('silent') }) });
     const late = now({ lag: known({ lag_ms: 9e9, age_s: 0 }) });
     expect(voided(late, { of: blind.plan, from: blind.facts, home: 'answered' })).toBeUndefined();
   });
 });
 
 test('the plan notes that the strategy `record` depends on us-east-1', () => {
-  const app = shop(
-    config((raw) => {
+  const app = getShop(
+    buildTestConfig((raw) => {
       const { flag, healthCheckId, interval_s, threshold, ...rest } = raw.applications.shop['traffic'] as Record<
         string,
         unknown
@@ -94,14 +105,14 @@ test('the plan notes that the strategy `record` depends on us-east-1', () => {
       raw.applications.shop['traffic'] = { ...rest, strategy: 'record' };
     }),
   );
-  expect(planned('lost', { app }).facts.notices.join()).toMatch(/us-east-1/);
+  expect(buildPlanAndFacts('lost', { app }).facts.notices.join()).toMatch(/us-east-1/);
 });
 
 test.each([
   ['shop-old', 'shop'],
   ['shop', 'us-west-2'],
 ])('approvers who keep shop and give up %s must type %s', (givenUp, expectedText) => {
-  const { plan } = planned('lost');
+  const { plan } = buildPlanAndFacts('lost');
   const chosen = {
     ...plan,
     database: { ...plan.database, method: 'adopt', choice: { kept: 'shop', givenUp } },
@@ -113,7 +124,7 @@ test.each([
   ['cluster', 'cluster', 'us-east-1', 'us-west-2'],
   ['instance', 'db', 'us-west-2', 'us-east-1'],
 ])('the typed field of a deletion names the region of the %s', (noun, arnType, to, from) => {
-  const { plan } = planned('healthy');
+  const { plan } = buildPlanAndFacts('healthy');
   const targetArn = `arn:aws:rds:${to}:111122223333:${arnType}:shop-db`;
   const confirm = (rebuild: object) =>
     getTypedConfirmation({ ...plan, from, to, database: { ...plan.database, targetArn, rebuild } } as Plan);

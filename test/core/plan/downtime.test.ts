@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { estimateDowntime } from '../../../core/plan/downtime.ts';
-import { shop } from '../fixture.ts';
+import { getShop } from '../fixture.ts';
 
 const estimate = (ready?: object) => {
   const steps = ready && { ready: { title: 'Ready', on: ['promote'], within_minutes: 8, ...ready } };
-  return estimateDowntime({ ...shop(), steps } as ReturnType<typeof shop>, { kind: 'promote' }, [60, 180]);
+  return estimateDowntime({ ...getShop(), steps } as ReturnType<typeof getShop>, { kind: 'promote' }, [60, 180]);
 };
 
 test('the downtime estimate includes a custom step’s timeout, and is unbounded for a manual step', () => {

@@ -17,7 +17,7 @@ import { planDrill } from '../../../core/plan/drill.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 import { scaleTest } from '../../../core/steps/scale-test/definition.ts';
 import { notAdjusted } from '../acts.ts';
-import { config, fold, later, opening, shop, timed, topology } from '../fixture.ts';
+import { buildTestConfig, buildTopology, eventAt, foldEvents, getShop, listRequestEvents, timeAt } from '../fixture.ts';
 
 const good = createPassedCheck('lag', '20 ms');
 
@@ -63,10 +63,10 @@ describe('/dr drill', () => {
 });
 
 describe('the plan of a drill', () => {
-  const app = shop();
+  const app = getShop();
 
   test('a drill’s plan moves neither the database nor traffic', () => {
-    const result = planDrill('shop', app, topology('healthy'));
+    const result = planDrill('shop', app, buildTopology('healthy'));
     if (!result.ok) throw new Error(result.failure.sentence);
     const { from, to, database, traffic, capacity } = result.value.plan;
     expect([from, to, database.method, traffic.strategy, capacity]).toEqual([
@@ -80,7 +80,7 @@ describe('the plan of a drill', () => {
   });
 
   test('a drill is refused if the application runs in the standby', () => {
-    const atStandby = topology('healthy', { traffic: known({ answer: 'standby', addresses: [] }) });
+    const atStandby = buildTopology('healthy', { traffic: known({ answer: 'standby', addresses: [] }) });
     expect(planDrill('shop', app, atStandby)).toMatchObject({ ok: false, failure: { code: 'no-standby-to-rehearse' } });
   });
 
@@ -94,7 +94,7 @@ describe('the plan of a drill', () => {
       const result = planDrill(
         'shop',
         app,
-        topology('healthy', { traffic: known({ answer, addresses: [] }), intendedRegion }),
+        buildTopology('healthy', { traffic: known({ answer, addresses: [] }), intendedRegion }),
       );
       expect(result.ok ? '' : formatRefusal(result.failure)).toMatch(text);
     },
@@ -103,26 +103,26 @@ describe('the plan of a drill', () => {
 
 describe('a drill with latency records that point to the standby', () => {
   const drill = { smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
-  const app = { ...shop(), drill };
+  const app = { ...getShop(), drill };
   const set = { name: app.traffic.record, type: 'A', target: 'x', setIdentifier: 'west', routing: 'latency us-west-2' };
   const shared = { traffic: known({ answer: 'mixed', addresses: [] } as const), recordSets: known([set]) };
 
   test('a drill does not scale up a standby that latency records send users to', () => {
-    const result = planDrill('shop', app, topology('healthy', shared));
+    const result = planDrill('shop', app, buildTopology('healthy', shared));
     if (!result.ok) throw new Error(result.failure.sentence);
     expect(JSON.stringify(scaleTest.describe(result.value.plan, app))).toContain('could not remove it again');
   });
 
   test('a drill with latency records is refused if home is down or the application has moved', () => {
-    expect(planDrill('shop', app, topology('lost', shared)).ok).toBe(false);
-    expect(planDrill('shop', app, topology('healthy', { ...shared, intendedRegion: app.standby })).ok).toBe(false);
+    expect(planDrill('shop', app, buildTopology('lost', shared)).ok).toBe(false);
+    expect(planDrill('shop', app, buildTopology('healthy', { ...shared, intendedRegion: app.standby })).ok).toBe(false);
   });
 });
 
 describe('resources that a drill left behind', () => {
-  const planned = planDrill('shop', shop(), topology('healthy'));
+  const planned = planDrill('shop', getShop(), buildTopology('healthy'));
   if (!planned.ok) throw new Error(planned.failure.sentence);
-  const made = timed(
+  const made = eventAt(
     {
       type: 'step-acting',
       by: 'step:test-record',
@@ -130,11 +130,11 @@ describe('resources that a drill left behind', () => {
     },
     20,
   );
-  const over = timed({ type: 'operation-ended', by: 'ana', data: { outcome: 'aborted', why: 'a promote' } }, 30);
+  const over = eventAt({ type: 'operation-ended', by: 'ana', data: { outcome: 'aborted', why: 'a promote' } }, 30);
   const undone = (...left: readonly ReturnType<typeof notAdjusted>[]) =>
-    timed({ type: 'operation-undone', by: 'muster:reconciler', data: { done: [], left } }, 40);
-  const left = (...events: readonly ReturnType<typeof timed>[]) =>
-    listAllDrillLeftovers([fold([...opening(planned.value.plan, planned.value.facts), ...events])]);
+    eventAt({ type: 'operation-undone', by: 'muster:reconciler', data: { done: [], left } }, 40);
+  const left = (...events: readonly ReturnType<typeof eventAt>[]) =>
+    listAllDrillLeftovers([foldEvents([...listRequestEvents(planned.value.plan, planned.value.facts), ...events])]);
 
   test('lists a finished drill’s leftover resources until they are removed', () => {
     expect(left(made)).toEqual([]);
@@ -148,11 +148,16 @@ describe('resources that a drill left behind', () => {
 
   test('the application’s status lists a drill’s leftover resources', () => {
     const recent = [
-      fold([...opening(planned.value.plan, planned.value.facts), made, over, undone(notAdjusted('test-record x'))]),
+      foldEvents([
+        ...listRequestEvents(planned.value.plan, planned.value.facts),
+        made,
+        over,
+        undone(notAdjusted('test-record x')),
+      ]),
     ];
-    const seen = { topology: topology('healthy'), recentOperations: recent, now: later(60) };
+    const seen = { topology: buildTopology('healthy'), recentOperations: recent, now: timeAt(60) };
     expect(
-      formatStatusDetails(buildApplicationStatus(shop(), config(), { ...seen, verdictRecords: undefined })),
+      formatStatusDetails(buildApplicationStatus(getShop(), buildTestConfig(), { ...seen, verdictRecords: undefined })),
     ).toContain('*Left by a drill:* test record x');
   });
 });

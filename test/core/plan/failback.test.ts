@@ -6,8 +6,18 @@ import { evaluateHomeDatabase } from '../../../core/data/aurora-global/home-stat
 import { planFailback } from '../../../core/plan/failback.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { byTrafficFunction, DATABASE_NAME } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { config, HOME, HOME_CLUSTER, members, STANDBY, STANDBY_CLUSTER, START, service, shop } from '../fixture.ts';
-import { moved, movedAtHome, plannedHome, seenForHome } from '../way-home.ts';
+import {
+  buildTestConfig,
+  getShop,
+  HOME,
+  HOME_CLUSTER,
+  listMembers,
+  observedService,
+  STANDBY,
+  STANDBY_CLUSTER,
+  START_TIME,
+} from '../fixture.ts';
+import { buildFailbackPlanAndFacts, buildFailbackTopology, moved, movedAtHome } from '../way-home.ts';
 
 const cluster = (change: object = {}) =>
   known({
@@ -18,20 +28,20 @@ const cluster = (change: object = {}) =>
     ...change,
   });
 const THIRD = 'arn:aws:rds:eu-west-1:111122223333:cluster:shop-euw1';
-const [, standbyMember] = members('standby');
+const [, standbyMember] = listMembers('standby');
 /** Home's cluster is no member of the active global cluster. */
 const APART = standbyMember === undefined ? [] : [standbyMember];
 const following = (synchronization: 'connected' | 'pending-resync' | undefined) =>
-  members('standby').map((one) => (one.region === HOME ? { ...one, synchronization } : one));
+  listMembers('standby').map((one) => (one.region === HOME ? { ...one, synchronization } : one));
 const atHome = (change: Parameters<typeof movedAtHome>[0]): Partial<Topology> => ({
   homeDatabase: known(movedAtHome(change)),
 });
-const both = (list: ReturnType<typeof members>): Partial<Topology> => ({
+const both = (list: ReturnType<typeof listMembers>): Partial<Topology> => ({
   database: known(moved({ members: list })),
   homeDatabase: known(movedAtHome({ members: list })),
 });
-const WRITES_AT_HOME = both(members('home'));
-const RUNNING = known(service({ region: HOME, running: 2 }));
+const WRITES_AT_HOME = both(listMembers('home'));
+const RUNNING = known(observedService({ region: HOME, running: 2 }));
 const gone = {
   ...both(APART),
   ...atHome({ members: APART, standbyCluster: unknown('none', 'DBClusterNotFoundFault') }),
@@ -54,7 +64,7 @@ describe('the state in which a failback begins', () => {
     ],
     ['home’s cluster has no instance', atHome({ standbyCluster: cluster({ instances: [] }) }), 'unfinished'],
     ['the writer is home, as both regions say', WRITES_AT_HOME, 'home-writes'],
-    ['only the standby says so', { database: known(moved({ members: members('home') })) }, 'elsewhere'],
+    ['only the standby says so', { database: known(moved({ members: listMembers('home') })) }, 'elsewhere'],
     ['home is no member, and idle', both(APART), 'stale'],
     ['home is no member, and its tasks run', { ...both(APART), homeServices: [RUNNING] }, 'two-writers'],
     [
@@ -73,13 +83,13 @@ describe('the state in which a failback begins', () => {
     ['home’s RDS gave no answer', { homeDatabase: unknown('no answer within 3 s') }, 'unreachable'],
     ['the active database cannot be seen', { database: unknown('AccessDenied') }, 'unreachable'],
   ])('classifies home’s database before a failback when %s', (_, change, state) => {
-    expect(evaluateHomeDatabase(shop() as AuroraApp, seenForHome(change)).state).toBe(state);
+    expect(evaluateHomeDatabase(getShop() as AuroraApp, buildFailbackTopology(change)).state).toBe(state);
   });
 });
 
 describe('the plan of a failback', () => {
   test('a failback moves the writer with a lossless switchover called in the standby region', () => {
-    const { plan, facts } = plannedHome();
+    const { plan, facts } = buildFailbackPlanAndFacts();
     expect(plan).toMatchObject({ kind: 'failback', from: STANDBY, to: HOME, forced: false, maxLoss_s: 0 });
     expect(plan.database).toEqual({
       method: 'switchover',
@@ -90,20 +100,26 @@ describe('the plan of a failback', () => {
       callRegion: STANDBY,
     });
     expect(facts.expectedLoss_s).toEqual(known(0));
-    expect(plan.capacity.map(({ desired }) => desired)).toEqual(shop().services.map(({ active }) => active.desired));
+    expect(plan.capacity.map(({ desired }) => desired)).toEqual(getShop().services.map(({ active }) => active.desired));
   });
   test('a failback skips the switchover when the writer is already at home', () => {
-    expect(plannedHome(WRITES_AT_HOME).plan.database).toMatchObject({ method: 'adopt', writerArn: HOME_CLUSTER });
-    expect(plannedHome(WRITES_AT_HOME).facts.expectedLoss_s.known).toBe(false);
+    expect(buildFailbackPlanAndFacts(WRITES_AT_HOME).plan.database).toMatchObject({
+      method: 'adopt',
+      writerArn: HOME_CLUSTER,
+    });
+    expect(buildFailbackPlanAndFacts(WRITES_AT_HOME).facts.expectedLoss_s.known).toBe(false);
   });
   test('a failback plans no database move for an application without a database', () => {
-    const app = { ...shop(), database: { kind: 'none' } as const };
-    expect(plannedHome({ database: undefined }, app).plan.database).toEqual({ method: 'none' });
+    const app = { ...getShop(), database: { kind: 'none' } as const };
+    expect(buildFailbackPlanAndFacts({ database: undefined }, app).plan.database).toEqual({ method: 'none' });
   });
   test('a failback plans to delete home’s stale cluster only if it exists', () => {
     const stale = { ...both(APART), ...atHome({ members: APART, standbyCluster: cluster({ id: 'cluster-OLD' }) }) };
-    expect(plannedHome(gone).plan.database).toMatchObject({ targetArn: HOME_CLUSTER, rebuild: { stale: null } });
-    expect(plannedHome(stale).plan.database).toMatchObject({ rebuild: { stale: { id: 'cluster-OLD' } } });
+    expect(buildFailbackPlanAndFacts(gone).plan.database).toMatchObject({
+      targetArn: HOME_CLUSTER,
+      rebuild: { stale: null },
+    });
+    expect(buildFailbackPlanAndFacts(stale).plan.database).toMatchObject({ rebuild: { stale: { id: 'cluster-OLD' } } });
   });
   test('after a detach, only an application that uses the global writer endpoint is told to return to it', () => {
     const alone = known({
@@ -115,14 +131,14 @@ describe('the plan of a failback', () => {
     const detached = { ...gone, database: known(moved({ members: [], standbyCluster: alone })) };
     const says = /must use the global writer endpoint before the switchover/;
     const writingThrough = (writesThrough: 'cluster' | 'global') =>
-      ({ ...shop(), database: { ...shop().database, writesThrough } }) as ApplicationConfig;
-    expect(plannedHome(detached, writingThrough('global')).facts.notices.join()).toMatch(says);
-    expect(plannedHome(detached, writingThrough('cluster')).facts.notices.join()).not.toMatch(says);
-    expect(plannedHome({}, writingThrough('global')).facts.notices.join()).not.toMatch(says);
+      ({ ...getShop(), database: { ...getShop().database, writesThrough } }) as ApplicationConfig;
+    expect(buildFailbackPlanAndFacts(detached, writingThrough('global')).facts.notices.join()).toMatch(says);
+    expect(buildFailbackPlanAndFacts(detached, writingThrough('cluster')).facts.notices.join()).not.toMatch(says);
+    expect(buildFailbackPlanAndFacts({}, writingThrough('global')).facts.notices.join()).not.toMatch(says);
   });
 
-  const full = shop().services.map(({ name, active }) =>
-    known(service({ name, region: HOME, running: active.desired })),
+  const full = getShop().services.map(({ name, active }) =>
+    known(observedService({ name, region: HOME, running: active.desired })),
   );
   const led = { traffic: known({ answer: 'home' as const, addresses: [] }) };
   test.each<[string, Partial<Topology>, string]>([
@@ -138,32 +154,40 @@ describe('the plan of a failback', () => {
       'database-not-ready',
     ],
   ])('a failback is refused if %s', (_, change, code) => {
-    const result = planFailback('shop', shop(), seenForHome(change));
+    const result = planFailback('shop', getShop(), buildFailbackTopology(change));
     expect(result.ok ? 'a plan' : result.failure.code).toBe(code);
   });
   test('a failback accepts an application that was already moved home manually', () => {
-    const seen = seenForHome({ ...WRITES_AT_HOME, ...led, homeServices: full, intendedRegion: 'us-west-2' });
-    expect(planFailback('shop', shop(), seen)).toMatchObject({ value: { plan: { database: { method: 'adopt' } } } });
+    const seen = buildFailbackTopology({ ...WRITES_AT_HOME, ...led, homeServices: full, intendedRegion: 'us-west-2' });
+    expect(planFailback('shop', getShop(), seen)).toMatchObject({ value: { plan: { database: { method: 'adopt' } } } });
   });
   test('a failback accepts a switchover to home that has already begun', () => {
     const failover = { status: 'switching-over', toArn: HOME_CLUSTER };
     const begun = { database: known(moved({ status: 'switching-over', failover })) };
-    expect(plannedHome(begun).plan.database).toMatchObject({ method: 'switchover', targetArn: HOME_CLUSTER });
+    expect(buildFailbackPlanAndFacts(begun).plan.database).toMatchObject({
+      method: 'switchover',
+      targetArn: HOME_CLUSTER,
+    });
   });
   test.each<[string, Partial<Topology>]>([
     ['users are not', { homeServices: full }],
     ['some users are not', { homeServices: full, traffic: known({ answer: 'mixed', addresses: [] }) }],
     ['a service is not whole', { ...led, homeServices: [...full.slice(1), RUNNING] }],
   ])('a failback is still planned when the writer is at home but %s', (_, change) => {
-    expect(plannedHome({ ...WRITES_AT_HOME, ...change }).plan.database.method).toBe('adopt');
+    expect(buildFailbackPlanAndFacts({ ...WRITES_AT_HOME, ...change }).plan.database.method).toBe('adopt');
   });
 });
 
 test.each<[string, boolean, Partial<ApplicationConfig>, Partial<Topology>]>([
   ['Muster starts all services', false, {}, {}],
-  ['home’s tasks already run', true, {}, { homeServices: [known(service({ desired: 6, running: 6 }))] }],
+  ['home’s tasks already run', true, {}, { homeServices: [known(observedService({ desired: 6, running: 6 }))] }],
   ['there are no services', true, { services: [] }, {}],
-  ['the name leads home', false, { services: [] }, { switches: { db: { ...known({ leadsTo: [HOME] }), at: START } } }],
+  [
+    'the name leads home',
+    false,
+    { services: [] },
+    { switches: { db: { ...known({ leadsTo: [HOME] }), at: START_TIME } } },
+  ],
   [
     'an own step starts capacity',
     true,
@@ -171,15 +195,15 @@ test.each<[string, boolean, Partial<ApplicationConfig>, Partial<Topology>]>([
     {},
   ],
 ])('keep warns of writes to the given-up database when %s: %s', (_, warns, app, topology) => {
-  const { facts } = plannedHome(
+  const { facts } = buildFailbackPlanAndFacts(
     {
       ...both(APART),
       keptDatabase: 'shop-use1',
       traffic: known({ answer: 'home', addresses: [] }),
-      switches: { db: { ...known({ leadsTo: [STANDBY] }), at: START } },
+      switches: { db: { ...known({ leadsTo: [STANDBY] }), at: START_TIME } },
       ...topology,
     },
-    { ...shop(), switches: [DATABASE_NAME], ...app },
+    { ...getShop(), switches: [DATABASE_NAME], ...app },
   );
   const warning = `Until stage 2 moves the switches, users in ${HOME} may write to the database that you give up.`;
   expect(facts.warnings?.includes(warning)).toBe(warns);
@@ -189,14 +213,14 @@ test('keep is refused if users have reached the standby since the stuck promote 
   const planWithUsers = (answer: 'home' | 'standby') =>
     planFailback(
       'shop',
-      shop(),
-      seenForHome({
+      getShop(),
+      buildFailbackTopology({
         ...both(APART),
         keptDatabase: 'shop-use1',
         traffic: known({ answer, addresses: [] }),
         lastWriter: {
           side: 'standby',
-          at: START,
+          at: START_TIME,
           otherSince: 'users-stayed',
           usersStayed: { workers: [], allowsNoRisk: true },
         },
@@ -209,15 +233,15 @@ test('keep is refused if users have reached the standby since the stuck promote 
 describe('a failback with a `writes: one-region` table', () => {
   const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
   const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };
-  const byFunction = byTrafficFunction(config()).applications['shop'];
-  const byRecord = config().applications['blog'];
+  const byFunction = byTrafficFunction(buildTestConfig()).applications['shop'];
+  const byRecord = buildTestConfig().applications['blog'];
   const PAUSES = /^The move will pause, because both regions would write to carts\./;
   const STOPS = /^Muster stops all tasks in us-west-2/;
   test.each([
     ['announces the pause for a switch that may fail over, despite a listener', byFunction, 'none', PAUSES],
     ['announces the pause if the standby’s record set fails with its tasks', byRecord, 'standby', PAUSES],
     ['announces no pause if only home’s record set does', byRecord, 'home', STOPS],
-    ['announces no pause while the S3 flag holds users', shop(), 'standby', STOPS],
+    ['announces no pause while the S3 flag holds users', getShop(), 'standby', STOPS],
   ])('%s', (_, routed, checkedSide, expected) => {
     if (routed === undefined) throw new Error('muster.yaml lacks the application');
     const { traffic } = routed;
@@ -231,8 +255,8 @@ describe('a failback with a `writes: one-region` table', () => {
     }));
     const result = planFailback(
       'shop',
-      { ...shop(), data, listener, traffic },
-      seenForHome({ recordSets: known(sets) }),
+      { ...getShop(), data, listener, traffic },
+      buildFailbackTopology({ recordSets: known(sets) }),
     );
     expect(result.ok && result.value.facts.warnings).toContainEqual(expect.stringMatching(expected));
   });

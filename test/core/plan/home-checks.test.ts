@@ -6,16 +6,16 @@ import { ReadError, type ReadRequest } from '../../../core/checks/check.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
 import { runHomeChecks } from '../../../core/plan/home-checks.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
-import { buildShape, type Word } from '../../sim/stories/shape.ts';
-import { type Answers, answering, gone, inStandby, NOW } from '../features/readiness/world.ts';
-import { shop, topology } from '../fixture.ts';
-import { plannedHome, seenForHome } from '../way-home.ts';
+import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
+import { type Answers, fakeAnswers, gone, inStandby, NOW } from '../features/readiness/world.ts';
+import { buildTopology, getShop } from '../fixture.ts';
+import { buildFailbackPlanAndFacts, buildFailbackTopology } from '../way-home.ts';
 
-const buildApp = (...words: Word[]) => buildShape(words).applications['shop'] ?? shop();
+const buildApp = (...words: ShapeWord[]) => buildShape(words).applications['shop'] ?? getShop();
 
 describe.each(['stop', 'arc'] as const)('the records of the strategy %s', (strategy) => {
   const traffic = { ...buildApp('aurora', 'ecs', strategy, 'home=us-east-1').traffic, names: ['api.example.com'] };
-  const app = { ...shop(), traffic };
+  const app = { ...getShop(), traffic };
   const buildSet = (name: string, type: string, target = traffic.home.target): RecordSetSummary => ({
     name,
     type,
@@ -27,8 +27,8 @@ describe.each(['stop', 'arc'] as const)('the records of the strategy %s', (strat
   const recordSets = known([...sound, buildSet('api.example.com', 'AAAA', 'old.example.com')]);
 
   test('one dead name and type refuses a failback', () => {
-    expect(plannedHome({ recordSets: known(sound) }, app).facts.isHomeInDoubt).toBeUndefined();
-    expect(planFailback('shop', app, seenForHome({ recordSets }))).toMatchObject({
+    expect(buildFailbackPlanAndFacts({ recordSets: known(sound) }, app).facts.isHomeInDoubt).toBeUndefined();
+    expect(planFailback('shop', app, buildFailbackTopology({ recordSets }))).toMatchObject({
       failure: { code: 'no-record-to-home', sentence: expect.stringContaining('of api.example.com (AAAA) to') },
     });
   });
@@ -37,10 +37,10 @@ describe.each(['stop', 'arc'] as const)('the records of the strategy %s', (strat
     ['Route 53 is silent', { recordSets: unknown('no answer') }],
     [
       'users are down',
-      { recordSets, traffic: known({ answer: 'home', addresses: [] }), home: topology('impaired').home },
+      { recordSets, traffic: known({ answer: 'home', addresses: [] }), home: buildTopology('impaired').home },
     ],
   ])('it only warns while %s', (_, change) => {
-    expect(plannedHome(change, app).facts.isHomeInDoubt).toBe(true);
+    expect(buildFailbackPlanAndFacts(change, app).facts.isHomeInDoubt).toBe(true);
   });
 });
 
@@ -50,7 +50,7 @@ test('a failback names all foreign record sets in one warning', () => {
     { name: traffic.record, type: 'A', target: '192.0.2.99', setIdentifier: undefined, routing: undefined },
     { name: traffic.record, type: 'AAAA', target: '2001:db8::99', setIdentifier: undefined, routing: undefined },
   ]);
-  const { warnings } = plannedHome({ recordSets }, { ...shop(), traffic }).facts;
+  const { warnings } = buildFailbackPlanAndFacts({ recordSets }, { ...getShop(), traffic }).facts;
   expect(warnings?.filter((warning) => warning.includes('neither region'))).toEqual([
     expect.stringMatching(/192\.0\.2\.99; .*2001:db8::99\. Fix: /),
   ]);
@@ -78,7 +78,7 @@ const SOUND: Answers = {
 };
 const GROWN: Answers = { 'rds:DescribeDBInstances': bySide(buildInstance('large'), buildInstance('xlarge')) };
 
-test.each<[string, Word, Answers, string[]]>([
+test.each<[string, ShapeWord, Answers, string[]]>([
   ['an old AMI', 'no-db', { 'ec2:DescribeImages': bySide(buildImage(1), buildImage(9)) }, ['images found']],
   [
     'a late copy of its AMI',
@@ -108,7 +108,7 @@ test.each<[string, Word, Answers, string[]]>([
     appName: 'shop',
     app,
     fleet: {},
-    read: answering({ ...SOUND, ...answers }),
+    read: fakeAnswers({ ...SOUND, ...answers }),
     now: NOW,
   });
   expect(findings.map(({ check, state }) => `${check} ${state}`)).toEqual(expected);

@@ -5,21 +5,19 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { ok } from '../../../core/base/result.ts';
 import { ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
 import { planPromote } from '../../../core/plan/assessment/assess-plan.ts';
-import { hashPlan, type Plan } from '../../../core/plan/plan.ts';
 import {
-  config,
-  database,
-  digest,
+  buildPlanAndFacts,
+  buildTestConfig,
+  buildTopology,
+  getShop,
   HOME,
   HOME_CLUSTER,
-  members,
-  planned,
+  listMembers,
+  observedDatabase,
+  observedService,
   STANDBY,
   STANDBY_CLUSTER,
-  START,
-  service,
-  shop,
-  topology,
+  START_TIME,
 } from '../fixture.ts';
 import { homeOf } from '../homes.ts';
 
@@ -34,17 +32,17 @@ const cluster = (change: Partial<ClusterObserved>) =>
     memberOf: 'shop',
     ...change,
   });
-const homeAlone = members('home').slice(0, 1);
+const homeAlone = listMembers('home').slice(0, 1);
 const detached = cluster({ memberOf: undefined });
-const seeing = (change: Parameters<typeof database>[0]) => ({ database: known(database(change)) });
-const refusal = (verdict: 'lost' | 'healthy', change: Parameters<typeof topology>[1], choice?: 'switchover') => {
-  const result = planPromote('shop', shop(), topology(verdict, change), choice);
+const seeing = (change: Parameters<typeof observedDatabase>[0]) => ({ database: known(observedDatabase(change)) });
+const refusal = (verdict: 'lost' | 'healthy', change: Parameters<typeof buildTopology>[1], choice?: 'switchover') => {
+  const result = planPromote('shop', getShop(), buildTopology(verdict, change), choice);
   return result.ok ? undefined : result.failure;
 };
 
 describe('the method of the database move', () => {
   test('plans a switchover with a failover as fallback when home is healthy', () => {
-    const { plan } = planned('healthy');
+    const { plan } = buildPlanAndFacts('healthy');
     expect(plan).toMatchObject({ forced: false, maxLoss_s: 0, from: HOME, to: STANDBY });
     expect(plan.database).toMatchObject({ method: 'switchover', fallback: 'failover', callRegion: HOME });
   });
@@ -53,13 +51,13 @@ describe('the method of the database move', () => {
     // It may go on writing until the next data point.
     ['impaired', 71],
   ] as const)('plans a failover, called in the standby region, when home is %s', (verdict, maxLoss_s) => {
-    const { plan } = planned(verdict);
+    const { plan } = buildPlanAndFacts(verdict);
     expect(plan).toMatchObject({ forced: true, maxLoss_s });
     expect(plan.database).toMatchObject({ method: 'failover', fallback: 'detach', callRegion: STANDBY });
     expect(plan.database).toMatchObject({ targetArn: STANDBY_CLUSTER, writerArn: HOME_CLUSTER });
   });
   test('the requester can choose a failover when home is healthy', () => {
-    expect(planned('healthy', { choice: 'failover' }).plan).toMatchObject({
+    expect(buildPlanAndFacts('healthy', { choice: 'failover' }).plan).toMatchObject({
       forced: true,
       database: { method: 'failover', callRegion: STANDBY },
     });
@@ -68,30 +66,36 @@ describe('the method of the database move', () => {
     expect(refusal('lost', {}, 'switchover')?.code).toBe('method-not-possible');
   });
   test('plans a detach with an endpoint warning when the engine versions differ', () => {
-    const { plan, facts } = planned('lost', { topology: seeing({ homeVersion: known('16.3') }) });
+    const { plan, facts } = buildPlanAndFacts('lost', { topology: seeing({ homeVersion: known('16.3') }) });
     expect(plan).toMatchObject({ forced: true, database: { method: 'detach', callRegion: STANDBY } });
     expect(facts.notices.join()).toContain(ENDPOINT_CHANGE_NOTICE);
     expect(refusal('lost', seeing({ homeVersion: known('16.3') }), 'switchover')?.code).toBe('method-not-possible');
   });
   test('an unknown engine version at home does not block a failover', () => {
     const unread = seeing({ homeVersion: unknown('silent') });
-    expect(planned('lost', { topology: unread }).plan.database.method).toBe('failover');
+    expect(buildPlanAndFacts('lost', { topology: unread }).plan.database.method).toBe('failover');
   });
   test.each(['failing-over', 'switching-over'])('plans no new move for a database that is %s', (status) => {
-    expect(planned('lost', { topology: seeing({ status }) }).plan.database.method).toBe('adopt');
+    expect(buildPlanAndFacts('lost', { topology: seeing({ status }) }).plan.database.method).toBe('adopt');
   });
   test('plans no database move when the writer is already in the standby', () => {
-    expect(planned('lost', { topology: seeing({ members: members('standby') }) }).plan.database.method).toBe('adopt');
+    expect(
+      buildPlanAndFacts('lost', { topology: seeing({ members: listMembers('standby') }) }).plan.database.method,
+    ).toBe('adopt');
   });
   test('without a database, a move is forced only when home is unhealthy', () => {
-    const app = shop(
-      config((raw) => {
+    const app = getShop(
+      buildTestConfig((raw) => {
         raw.applications.shop['database'] = { kind: 'none' };
       }),
     );
     const none = { app, topology: { database: undefined } };
-    expect(planned('lost', none).plan).toMatchObject({ forced: true, maxLoss_s: null, database: { method: 'none' } });
-    expect(planned('healthy', none).plan.forced).toBe(false);
+    expect(buildPlanAndFacts('lost', none).plan).toMatchObject({
+      forced: true,
+      maxLoss_s: null,
+      database: { method: 'none' },
+    });
+    expect(buildPlanAndFacts('healthy', none).plan.forced).toBe(false);
   });
 });
 
@@ -126,9 +130,9 @@ describe('refused promotes', () => {
   });
   test('refuses a promote for an application that already runs in the target region', () => {
     const there = {
-      intendedRegion: shop().standby,
-      ...seeing({ members: members('standby') }),
-      standbyServices: [6, 3].map((count) => known(service({ desired: count, running: count }))),
+      intendedRegion: getShop().standby,
+      ...seeing({ members: listMembers('standby') }),
+      standbyServices: [6, 3].map((count) => known(observedService({ desired: count, running: count }))),
       traffic: known({ answer: 'standby', addresses: [] } as const),
     };
     expect(refusal('lost', there)?.code).toBe('already-promoted');
@@ -141,21 +145,23 @@ describe('refused promotes', () => {
 describe('unusual RDS statuses', () => {
   test.each(['backing-up', 'modifying', 'upgrading', 'renaming', 'a-status-of-next-year'])('tolerates %s', (status) => {
     for (const verdict of ['healthy', 'lost'] as const) {
-      const { facts } = planned(verdict, { topology: seeing({ standbyCluster: cluster({ status }) }) });
+      const { facts } = buildPlanAndFacts(verdict, { topology: seeing({ standbyCluster: cluster({ status }) }) });
       expect(facts.notices.join()).toContain(status);
-      expect(planned(verdict, { topology: seeing({ status }) }).facts.notices.join()).toContain(status);
+      expect(buildPlanAndFacts(verdict, { topology: seeing({ status }) }).facts.notices.join()).toContain(status);
     }
   });
   test('a standby instance in a maintenance status does not block a failover', () => {
     const busy = cluster({ instances: instances('storage-optimization', 'configuring-enhanced-monitoring') });
-    const { plan, facts } = planned('lost', { topology: seeing({ standbyCluster: busy }) });
+    const { plan, facts } = buildPlanAndFacts('lost', { topology: seeing({ standbyCluster: busy }) });
     expect(plan.database.method).toBe('failover');
     expect(facts.notices.join()).toContain('shop-usw2-1 storage-optimization');
   });
   test('a resynchronising standby allows only a failover, with unknown data loss', () => {
-    const behind = members('home').map((one) => (one.isWriter ? one : { ...one, synchronization: 'pending-resync' }));
+    const behind = listMembers('home').map((one) =>
+      one.isWriter ? one : { ...one, synchronization: 'pending-resync' },
+    );
     expect(refusal('healthy', seeing({ members: behind }))?.sentence).toContain('pending-resync');
-    const { plan, facts } = planned('lost', { topology: seeing({ members: behind }) });
+    const { plan, facts } = buildPlanAndFacts('lost', { topology: seeing({ members: behind }) });
     expect([plan.maxLoss_s, facts.expectedLoss_s.known]).toEqual([null, false]);
     expect(facts.notices.join()).toContain('pending-resync');
   });
@@ -165,46 +171,46 @@ describe('a writer outside the home region', () => {
   const third = `${HOME_CLUSTER.replace(HOME, 'eu-west-1')}`;
   const elsewhere = [
     { clusterArn: third, region: 'eu-west-1', isWriter: true, synchronization: 'connected' },
-    ...members('home').map((one) => ({ ...one, isWriter: false })),
+    ...listMembers('home').map((one) => ({ ...one, isWriter: false })),
   ];
   test.each(['healthy', 'lost'] as const)('switches over in the writer’s region if home is %s', (verdict) => {
-    const { plan, facts } = planned(verdict, { topology: seeing({ members: elsewhere }) });
+    const { plan, facts } = buildPlanAndFacts(verdict, { topology: seeing({ members: elsewhere }) });
     expect(plan.database).toMatchObject({ method: 'switchover', callRegion: 'eu-west-1', writerArn: third });
     expect(facts.notices.join()).toContain(third);
   });
   test('refuses a switchover when the global cluster has no writer', () => {
-    const none = members('home').map((one) => ({ ...one, isWriter: false }));
+    const none = listMembers('home').map((one) => ({ ...one, isWriter: false }));
     expect(refusal('healthy', seeing({ members: none }))?.code).toBe('database-not-ready');
-    expect(planned('lost', { topology: seeing({ members: none }) }).plan.database.method).toBe('failover');
+    expect(buildPlanAndFacts('lost', { topology: seeing({ members: none }) }).plan.database.method).toBe('failover');
   });
 });
 
 describe('a standby that is in no global cluster', () => {
   const alone = seeing({ members: homeAlone, standbyCluster: detached });
   test('accepts a manually detached standby as the writer when home is down', () => {
-    const { plan, facts } = planned('lost', { topology: alone });
+    const { plan, facts } = buildPlanAndFacts('lost', { topology: alone });
     expect(plan).toMatchObject({ forced: true, database: { method: 'adopt', writerArn: STANDBY_CLUSTER } });
     expect(facts.notices.join()).toContain('10 s');
     expect(
-      planned('lost', { topology: seeing({ members: [], status: 'not there', standbyCluster: detached }) }).plan
-        .database.method,
+      buildPlanAndFacts('lost', { topology: seeing({ members: [], status: 'not there', standbyCluster: detached }) })
+        .plan.database.method,
     ).toBe('adopt');
   });
   test('refuses a detached standby if home is healthy or the detach may be old', () => {
     expect(refusal('healthy', alone)?.code).toBe('standby-not-a-member');
     const old = seeing({ members: homeAlone, standbyCluster: detached, lag: unknown('no data point') });
-    const impaired = planPromote('shop', shop(), topology('impaired', old));
+    const impaired = planPromote('shop', getShop(), buildTopology('impaired', old));
     expect(impaired).toMatchObject({ ok: false, failure: { code: 'standby-not-a-member' } });
-    expect(planned('impaired', { topology: alone }).plan.database.method).toBe('adopt');
+    expect(buildPlanAndFacts('impaired', { topology: alone }).plan.database.method).toBe('adopt');
   });
   test('accepts a detached standby as the writer if users are already routed to it', () => {
     const led = { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) };
-    expect(planned('healthy', { topology: led }).plan.database.method).toBe('adopt');
+    expect(buildPlanAndFacts('healthy', { topology: led }).plan.database.method).toBe('adopt');
   });
   test('refuses a detached standby when home is healthy and only latency routing points to it', () => {
-    const traffic = { ...requireZone(shop().traffic), strategy: 'record', routing: 'latency' } as const;
-    const led = topology('healthy', { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) });
-    expect(planPromote('shop', { ...shop(), traffic }, led)).toMatchObject({
+    const traffic = { ...requireZone(getShop().traffic), strategy: 'record', routing: 'latency' } as const;
+    const led = buildTopology('healthy', { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) });
+    expect(planPromote('shop', { ...getShop(), traffic }, led)).toMatchObject({
       failure: { code: 'standby-not-a-member' },
     });
   });
@@ -213,7 +219,7 @@ describe('a standby that is in no global cluster', () => {
       members: homeAlone,
       standbyCluster: cluster({ memberOf: undefined, status: 'promoting' }),
     });
-    expect(planned('lost', { topology: promoting }).plan).toMatchObject({
+    expect(buildPlanAndFacts('lost', { topology: promoting }).plan).toMatchObject({
       maxLoss_s: null,
       database: { method: 'adopt' },
     });
@@ -222,14 +228,14 @@ describe('a standby that is in no global cluster', () => {
 
 describe('a database move that began before the request', () => {
   const joined = (synchronization: string | undefined) =>
-    members('standby').map((one) => (one.isWriter ? one : { ...one, synchronization }));
+    listMembers('standby').map((one) => (one.isWriter ? one : { ...one, synchronization }));
   test.each([
     ['connected', false],
     ['pending-resync', true],
     [undefined, true],
   ])('infers from the old writer’s status %s whether a past move was forced: %s', (synchronization, forced) => {
     const there = seeing({ members: joined(synchronization) });
-    expect(planned('healthy', { topology: there }).plan.forced).toBe(forced);
+    expect(buildPlanAndFacts('healthy', { topology: there }).plan.forced).toBe(forced);
   });
   test.each([
     [true, true],
@@ -237,16 +243,19 @@ describe('a database move that began before the request', () => {
     [undefined, true],
   ])('decides whether a move in progress is forced from IsDataLossAllowed %s: %s', (dataLossAllowed, forced) => {
     const underWay = seeing({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } });
-    expect(planned('healthy', { topology: underWay }).plan).toMatchObject({ forced, database: { method: 'adopt' } });
+    expect(buildPlanAndFacts('healthy', { topology: underWay }).plan).toMatchObject({
+      forced,
+      database: { method: 'adopt' },
+    });
   });
   test('refuses a promote while the writer is moving back home, unless home is down', () => {
     const leaving = seeing({
-      members: members('standby'),
+      members: listMembers('standby'),
       failover: { status: 'switching-over', toArn: HOME_CLUSTER },
     });
     expect(refusal('healthy', leaving)?.sentence).toContain('already moving the writer');
-    expect(planPromote('shop', shop(), topology('impaired', leaving)).ok).toBe(false);
-    expect(planned('lost', { topology: leaving }).plan.database.method).toBe('adopt');
+    expect(planPromote('shop', getShop(), buildTopology('impaired', leaving)).ok).toBe(false);
+    expect(buildPlanAndFacts('lost', { topology: leaving }).plan.database.method).toBe('adopt');
   });
   test.each([
     [HOME, 'failover'],
@@ -256,13 +265,13 @@ describe('a database move that began before the request', () => {
     const toArn = `arn:aws:rds:${region}:111122223333:cluster:shop-db`;
     const switching = seeing({ failover: { status: 'switching-over', toArn, dataLossAllowed: false } });
 
-    expect(planPromote('shop', rename(shop()), rename(topology('lost', switching)))).toMatchObject({
+    expect(planPromote('shop', rename(getShop()), rename(buildTopology('lost', switching)))).toMatchObject({
       value: { plan: { database: { method, targetArn: rename(STANDBY_CLUSTER) } } },
     });
   });
   test('plans a new failover when AWS is cancelling the previous move', () => {
     const cancelling = seeing({ failover: { status: 'cancelling', toArn: STANDBY_CLUSTER } });
-    expect(planned('lost', { topology: cancelling }).plan.database.method).toBe('failover');
+    expect(buildPlanAndFacts('lost', { topology: cancelling }).plan.database.method).toBe('failover');
   });
 });
 
@@ -275,15 +284,15 @@ describe('engine versions', () => {
     ['16.4', '16.3'],
   ])('the incompatible versions %s and %s require a patch first, or a detach if home is down', (home, standby) => {
     for (const choice of ['proposed', 'switchover', 'failover', 'detach'] as const) {
-      const result = planPromote('shop', shop(), topology('healthy', of(home, standby)), choice);
+      const result = planPromote('shop', getShop(), buildTopology('healthy', of(home, standby)), choice);
       expect(result.ok ? undefined : result.failure.code).toBe('patch-first');
     }
-    expect(planned('lost', { topology: of(home, standby) }).plan.database.method).toBe('detach');
+    expect(buildPlanAndFacts('lost', { topology: of(home, standby) }).plan.database.method).toBe('detach');
   });
   test('incompatible versions require a patch or an explicit detach when only the application fails', () => {
-    const home = homeOf({ frontDoor: 'impaired' }, START);
+    const home = homeOf({ frontDoor: 'impaired' }, START_TIME);
     const ask = (choice: 'proposed' | 'detach') =>
-      planPromote('shop', shop(), topology('impaired', { ...of('16.4', '16.3'), home }), choice);
+      planPromote('shop', getShop(), buildTopology('impaired', { ...of('16.4', '16.3'), home }), choice);
     expect(ask('proposed')).toMatchObject({ ok: false, failure: { code: 'patch-first' } });
     expect(ask('detach')).toMatchObject(ok({ plan: { database: { method: 'detach' } } }));
   });
@@ -292,33 +301,34 @@ describe('engine versions', () => {
     ['16.4.2', '16.4.1'],
     ['one', 'another'],
   ])('the engine versions %s and %s allow both switchover and failover', (home, standby) => {
-    expect(planned('healthy', { topology: of(home, standby) }).plan.database.method).toBe('switchover');
-    expect(planned('lost', { topology: of(home, standby) }).plan.database.method).toBe('failover');
+    expect(buildPlanAndFacts('healthy', { topology: of(home, standby) }).plan.database.method).toBe('switchover');
+    expect(buildPlanAndFacts('lost', { topology: of(home, standby) }).plan.database.method).toBe('failover');
   });
   test('an unconfirmed version mismatch leads to a detach only when home is down', () => {
     const guess = seeing({ homeVersion: unknown('silent'), globalVersion: '16.3' });
-    expect(planned('healthy', { topology: guess }).plan.database.method).toBe('switchover');
-    expect(planned('lost', { topology: guess }).plan.database.method).toBe('detach');
+    expect(buildPlanAndFacts('healthy', { topology: guess }).plan.database.method).toBe('switchover');
+    expect(buildPlanAndFacts('lost', { topology: guess }).plan.database.method).toBe('detach');
   });
 });
 
 describe('a service that was not seen in the standby', () => {
-  const { services } = shop();
+  const { services } = getShop();
   const seeingAll = (...codes: readonly string[]) => ({
     standbyServices: codes.map((code) => unknown('so AWS says', code)),
   });
   test('keeps an unreadable standby service in the plan, with a notice', () => {
-    const { facts, plan } = planned('lost', { topology: seeingAll('silent') });
+    const { facts, plan } = buildPlanAndFacts('lost', { topology: seeingAll('silent') });
     expect(facts.notices[0]).toContain('AWS says');
     expect(plan.without).toBeUndefined();
   });
   test('leaves a service that does not exist in the standby out of the plan', () => {
-    const { facts, plan } = planned('lost', { topology: seeingAll('NotFound') });
+    const { facts, plan } = buildPlanAndFacts('lost', { topology: seeingAll('NotFound') });
     expect(facts.notices[0]).toContain('web');
     expect([plan.without, plan.capacity.map(({ service }) => service)]).toEqual([['web'], ['orders']]);
   });
   test('refuses the move if none of the services exist in the standby', () => {
-    const ask = (code: string) => planPromote('shop', shop(), topology('lost', seeingAll(...services.map(() => code))));
+    const ask = (code: string) =>
+      planPromote('shop', getShop(), buildTopology('lost', seeingAll(...services.map(() => code))));
     expect(ask('ServiceNotFoundException')).toMatchObject({ ok: false, failure: { code: 'nothing-to-run' } });
     expect(ask('silent')).toMatchObject({ ok: true });
   });
@@ -327,17 +337,17 @@ describe('a service that was not seen in the standby', () => {
 describe('the planned data loss', () => {
   test('the expected loss of an unreachable home is the lag plus the data point’s age and the check’s duration', () => {
     const seen = seeing({ lag: known({ lag_ms: 1500, age_s: 40 }) });
-    expect(planned('lost', { topology: seen }).facts.expectedLoss_s).toEqual(known(44.5));
+    expect(buildPlanAndFacts('lost', { topology: seen }).facts.expectedLoss_s).toEqual(known(44.5));
   });
   test('the plan warns when the standby may keep writing to the old writer', () => {
     const writing = (writesThrough: string, forwarding?: string, verdict: 'impaired' | 'lost' = 'impaired') => {
-      const app = shop(
-        config((raw) => {
+      const app = getShop(
+        buildTestConfig((raw) => {
           raw.applications.shop['database'] = { ...(raw.applications.shop['database'] as object), writesThrough };
         }),
       );
       const seen = seeing({ standbyCluster: cluster({ writeForwarding: forwarding }) });
-      const { facts } = planned(verdict, { app, topology: seen });
+      const { facts } = buildPlanAndFacts(verdict, { app, topology: seen });
       const { writesAcross } = facts;
       return [writesAcross, writesAcross !== null && facts.notices.some((notice) => notice.includes(writesAcross))];
     };
@@ -349,50 +359,29 @@ describe('the planned data loss', () => {
       expect(writing('cluster', status)).toEqual([expect.stringContaining(status), true]);
   });
   test('an unmeasured data loss is planned as unknown, not as zero', () => {
-    const { plan, facts } = planned('lost', { topology: seeing({ lag: unknown('no data point') }) });
+    const { plan, facts } = buildPlanAndFacts('lost', { topology: seeing({ lag: unknown('no data point') }) });
     expect(plan.maxLoss_s).toBeNull();
     expect(facts.expectedLoss_s).toEqual(unknown('no data point'));
   });
   test('the loss limit to approve is never below the expected loss', () => {
     const late = seeing({ lag: known({ lag_ms: 90_500, age_s: 30 }) });
-    expect(planned('lost', { topology: late }).plan.maxLoss_s).toBe(124);
-  });
-});
-
-describe('the plan’s hash', () => {
-  const hash = (plan: Plan): string => hashPlan(plan, digest);
-  test('the plan’s hash does not depend on measurements', () => {
-    const later = planned('lost', {
-      topology: { ...seeing({ lag: known({ lag_ms: 900, age_s: 50 }) }), at: '2026-11-21T00:00:00.000Z' },
-    });
-    expect(hash(later.plan)).toBe(hash(planned('lost').plan));
-  });
-  test('the plan’s hash changes with its target, method, loss limit or capacity', () => {
-    const { plan } = planned('lost');
-    const others: Plan[] = [
-      { ...plan, to: 'eu-west-1' },
-      { ...plan, forced: false },
-      { ...plan, maxLoss_s: 61 },
-      { ...plan, maxLoss_s: null },
-      { ...plan, traffic: { ...plan.traffic, target: 'other.example.com' } },
-      { ...plan, capacity: plan.capacity.map((c) => ({ ...c, desired: c.desired + 1 })) },
-      planned('healthy').plan,
-    ];
-    expect(new Set([plan, ...others].map(hash)).size).toBe(others.length + 1);
+    expect(buildPlanAndFacts('lost', { topology: late }).plan.maxLoss_s).toBe(124);
   });
 });
 
 test('a forced move’s plan names a daemon service at home that cannot be stopped', () => {
-  const homeServices = [known(service({ name: 'agent', region: HOME, isDaemon: true }))];
+  const homeServices = [known(observedService({ name: 'agent', region: HOME, isDaemon: true }))];
   const said = (verdict: 'lost' | 'healthy') =>
-    planned(verdict, { topology: { homeServices } }).facts.notices.filter((one) => one.includes('agent'));
+    buildPlanAndFacts(verdict, { topology: { homeServices } }).facts.notices.filter((one) => one.includes('agent'));
   expect(said('lost')).toHaveLength(1);
   expect(said('healthy')).toEqual([]);
 });
 
 describe('scaling in the standby that works against the plan', () => {
-  const notices = (change: Parameters<typeof topology>[1]) =>
-    planned('lost', { topology: change ?? {} }).facts.notices.filter((one) => /nightly-down|Suspended/.test(one));
+  const notices = (change: Parameters<typeof buildTopology>[1]) =>
+    buildPlanAndFacts('lost', { topology: change ?? {} }).facts.notices.filter((one) =>
+      /nightly-down|Suspended/.test(one),
+    );
   const nightly = { service: 'orders', name: 'nightly-down', when: 'cron(0 4 * * ? *)', min: 0, max: 0 };
 
   test('the plan warns about a scheduled action that scales below the planned capacity', () => {
@@ -403,7 +392,7 @@ describe('scaling in the standby that works against the plan', () => {
     expect(notices({ standbySchedules: known([{ ...nightly, service: 'another' }]) })).toEqual([]);
   });
   test('the plan warns about suspended auto scaling in the standby', () => {
-    const suspended = service({ suspended: ['ScheduledScalingSuspended'] });
+    const suspended = observedService({ suspended: ['ScheduledScalingSuspended'] });
     expect(notices({ standbyServices: [known(suspended)] })).toEqual([
       expect.stringContaining('ScheduledScalingSuspended'),
     ]);

@@ -17,10 +17,10 @@ import type { Plan, PlanResult } from '../../../core/plan/plan.ts';
 import { planReprotect } from '../../../core/plan/reprotect.ts';
 import { withReplaceableReplica, withReplica } from '../../../sandbox/world/databases.ts';
 import { withoutDeletion } from '../../../sandbox/world/modes.ts';
-import { database, HOME, STANDBY, service, shop, termsWith, topology } from '../fixture.ts';
-import { seenForHome } from '../way-home.ts';
+import { buildTerms, buildTopology, getShop, HOME, observedDatabase, observedService, STANDBY } from '../fixture.ts';
+import { buildFailbackTopology } from '../way-home.ts';
 
-const APP = withReplaceableReplica(shop());
+const APP = withReplaceableReplica(getShop());
 const HOME_ARN = `arn:aws:rds:${HOME}:111122223333:db:shop-use1`;
 const STANDBY_ARN = `arn:aws:rds:${STANDBY}:111122223333:db:shop-usw2`;
 const AT_HOME: RdsInstance = { DBInstanceArn: HOME_ARN, DbiResourceId: 'db-H', DBInstanceStatus: 'available' };
@@ -32,10 +32,10 @@ const follower = (Status: string, DBInstanceStatus = 'available'): RdsInstance =
   ReadReplicaSourceDBInstanceIdentifier: HOME_ARN,
   StatusInfos: [{ StatusType: 'read replication', Status }],
 });
-const [STOPPED, RUNNING] = [0, 1].map((running) => [known(service({ running, desired: running }))]);
+const [STOPPED, RUNNING] = [0, 1].map((running) => [known(observedService({ running, desired: running }))]);
 
 const see = (instance: RdsInstance | undefined, app = APP as ReplicaApp): DatabaseObserved =>
-  database(
+  observedDatabase(
     instance && {
       ...toMembership(app, instance),
       standbyCluster: known(toClusterObserved(app, instance)),
@@ -52,7 +52,7 @@ const plan = (standby: RdsInstance | undefined, { atHome = AT_HOME, app = APP, .
   planReprotect(
     'shop',
     app,
-    topology('healthy', {
+    buildTopology('healthy', {
       database: known(see(standby)),
       homeDatabase: known(see(atHome, reverseReplicaApp(APP as ReplicaApp))),
       standbyServices: STOPPED ?? [],
@@ -78,7 +78,7 @@ describe('a reprotect', () => {
     });
     expect(requirePlan(plan(undefined)).database.rebuild).toEqual({ stale: null, isStandby: true });
     // Home needs neither the key nor the tag.
-    const { to, database: planned } = requirePlan(plan(UNTAGGED, { ...AWAY, app: withReplica(shop()) }));
+    const { to, database: planned } = requirePlan(plan(UNTAGGED, { ...AWAY, app: withReplica(getShop()) }));
     expect([to, planned.rebuild]).toEqual([HOME, { stale: { arn: HOME_ARN, id: 'db-H' } }]);
   });
 
@@ -93,7 +93,7 @@ describe('a reprotect', () => {
     ['users that are not seen', plan(STALE, { traffic: unknown('silent') }), /does not see that DNS/],
     ['services that are not seen', plan(STALE, { standbyServices: [unknown('silent')] }), /us-west-2 does not answer/],
     ['a silent home', plan(STALE, { homeDatabase: unknown('silent') }), /us-east-1 does not answer.*Delete nothing/],
-    ['no key', plan(STALE, { app: withReplica(shop()) }), /replaceStandby: true.*delete-db-instance/],
+    ['no key', plan(STALE, { app: withReplica(getShop()) }), /replaceStandby: true.*delete-db-instance/],
     ['no tag', plan(UNTAGGED), /add-tags-to-resource .*Key=muster:succeeded-by,Value=arn:.*:db:shop-use1/],
     ['a writer that has left', plan(STALE, AWAY), /should be the writer.*\/dr failback shop/],
     ['a failed writer', plan(STALE, { atHome: { ...AT_HOME, DBInstanceStatus: 'failed' } }), /is down.*Delete nothing/],
@@ -109,16 +109,16 @@ describe('a reprotect', () => {
     ],
     [
       'Aurora that has rejoined',
-      planReprotect('shop', shop(), seenForHome({ intendedRegion: STANDBY })),
+      planReprotect('shop', getShop(), buildFailbackTopology({ intendedRegion: STANDBY })),
       /no database to/,
     ],
-    ['Aurora that has moved by hand', planReprotect('shop', shop(), seenForHome()), /never deletes/],
+    ['Aurora that has moved by hand', planReprotect('shop', getShop(), buildFailbackTopology()), /never deletes/],
   ])('a reprotect is refused with %s', (_, result, words) => {
     expect(readRefusal(result)).toMatch(words);
   });
 
   test('a reprotect is refused if too few people could approve its deletion', () => {
-    const terms = { ...termsWith(APP), deletion: { ...termsWith(APP).rule, people: 9, requesterCounts: false } };
+    const terms = { ...buildTerms(APP), deletion: { ...buildTerms(APP).rule, people: 9, requesterCounts: false } };
     const refusal = checkDeletionQuorum(requirePlan(plan(STALE)), terms, 'ana') ?? expect.unreachable();
     expect(formatRefusal(refusal)).toMatch(/^This reprotect deletes.*requesterCounts/);
   });
@@ -142,7 +142,7 @@ test('a reprotect lists the settings that must be applied to the new standby man
 });
 
 describe('`mayDelete: false`', () => {
-  const app = withoutDeletion(withReplica(shop()));
+  const app = withoutDeletion(withReplica(getShop()));
   const PROVEN: Seen = { ...AWAY, app };
 
   test('with `mayDelete: false`, a reprotect prints the command to delete home’s instance manually', () => {
@@ -165,7 +165,7 @@ describe('`mayDelete: false`', () => {
     ['all users are sent', UNTAGGED, { traffic: unknown('silent') }],
   ])('a refused failback prints no delete command, and says "%s"', (words, writer, more) => {
     const homeDatabase = known(see(AT_HOME, reverseReplicaApp(APP as ReplicaApp)));
-    const seen = topology('healthy', {
+    const seen = buildTopology('healthy', {
       ...PROVEN,
       database: known(see({ ...writer, Engine: 'postgres' })),
       homeDatabase,

@@ -6,10 +6,10 @@ import { planDrill } from '../../../core/plan/drill.ts';
 import { planPutBack, planTakeOut } from '../../../core/plan/rotation.ts';
 import { withBothRegions } from '../../../sandbox/rehearsal/scenarios/both-regions.ts';
 import { byAccelerator } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { config, HOME, STANDBY, shop, topology } from '../fixture.ts';
-import { plannedHome } from '../way-home.ts';
+import { buildTestConfig, buildTopology, getShop, HOME, STANDBY } from '../fixture.ts';
+import { buildFailbackPlanAndFacts } from '../way-home.ts';
 
-const app = shop(byAccelerator(config()));
+const app = getShop(byAccelerator(buildTestConfig()));
 
 function listDialWarnings(home_percent: number, standby_percent: number, to = STANDBY): readonly string[] {
   const { setting: switchBefore = '' } = evaluateEndpointGroups(
@@ -19,7 +19,10 @@ function listDialWarnings(home_percent: number, standby_percent: number, to = ST
     },
     app,
   );
-  const { warnings = [] } = plannedHome({ lastMove: { to, hasRecordsLeft: false, switchBefore } }, app).facts;
+  const { warnings = [] } = buildFailbackPlanAndFacts(
+    { lastMove: { to, hasRecordsLeft: false, switchBefore } },
+    app,
+  ).facts;
   return warnings.filter((warning) => warning.includes('dial'));
 }
 
@@ -30,12 +33,16 @@ test('a failback warns if it will not restore the traffic dials from before the 
 });
 
 test('the refusal of a drill names the traffic switch when an accelerator routes users to the standby', () => {
-  const result = planDrill('shop', app, topology('healthy', { traffic: known({ answer: 'mixed', addresses: [] }) }));
+  const result = planDrill(
+    'shop',
+    app,
+    buildTopology('healthy', { traffic: known({ answer: 'mixed', addresses: [] }) }),
+  );
   expect(result.ok || result.failure.sentence).toContain(`the traffic switch sends some users of shop to ${STANDBY}`);
 });
 
 describe('an accelerator with `serves: both`', () => {
-  const bothApp = shop(withBothRegions(byAccelerator(config())));
+  const bothApp = getShop(withBothRegions(byAccelerator(buildTestConfig())));
   const toDials = (home_percent: number, standby_percent: number) => ({
     [HOME]: home_percent,
     [STANDBY]: standby_percent,
@@ -47,7 +54,7 @@ describe('an accelerator with `serves: both`', () => {
     [{ dials: toDials(0, 100) }, `the traffic dial of ${HOME} at 0`],
     [{ dials: toDials(100, 100), avoidedRegions: [HOME] }, `avoids ${HOME} as unhealthy`],
   ])('refuses to take the accelerator’s last serving region out of rotation: %j', (traffic, why) => {
-    const result = planTakeOut('shop', bothApp, topology('healthy', { traffic: observeTraffic(traffic) }));
+    const result = planTakeOut('shop', bothApp, buildTopology('healthy', { traffic: observeTraffic(traffic) }));
     expect(result.ok || result.failure.sentence).toContain(why);
   });
 
@@ -55,7 +62,7 @@ describe('an accelerator with `serves: both`', () => {
     [toDials(80, 30), toDials(80, 30)],
     [undefined, toDials(100, 100)],
   ])('returning a region to rotation with the recorded dials %j plans the dials %j', (recordedDials, dials) => {
-    const result = planPutBack('shop', bothApp, topology('healthy', { recordedDials, isStandbyOut: known(true) }));
+    const result = planPutBack('shop', bothApp, buildTopology('healthy', { recordedDials, isStandbyOut: known(true) }));
     expect(result.ok && result.value.plan.rotation?.dials).toEqual(dials);
   });
 
@@ -67,7 +74,7 @@ describe('an accelerator with `serves: both`', () => {
   ])(
     'a failback with the recorded dials %j and the current dials %j plans %j',
     (recordedDials, dials, planned, isShared) => {
-      const { plan, facts } = plannedHome({ recordedDials, traffic: observeTraffic({ dials }) }, bothApp);
+      const { plan, facts } = buildFailbackPlanAndFacts({ recordedDials, traffic: observeTraffic({ dials }) }, bothApp);
       expect([plan.traffic.dials, facts.keepsUsersInStandby]).toEqual([planned, isShared]);
     },
   );

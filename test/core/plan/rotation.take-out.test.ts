@@ -8,12 +8,21 @@ import {
   findRotationObstacle,
   type RotationEvidence,
 } from '../../../core/steps/set-rotation/obstacle.ts';
-import { config, database, members, STANDBY, STANDBY_CLUSTER, START, shop, topology } from '../fixture.ts';
+import {
+  buildTestConfig,
+  buildTopology,
+  getShop,
+  listMembers,
+  observedDatabase,
+  STANDBY,
+  STANDBY_CLUSTER,
+  START_TIME,
+} from '../fixture.ts';
 import { HOMES, homeOf, probesOf } from '../homes.ts';
 
-const { traffic } = shop();
-const app = shop(
-  config(({ applications }) => {
+const { traffic } = getShop();
+const app = getShop(
+  buildTestConfig(({ applications }) => {
     const { record, hostedZoneId, home, standby } = applications.shop['traffic'] as Record<string, unknown>;
     const standbyCheckId = '7c9e6679-7425-40de-944b-e07fc1f90ae7';
     Object.assign(applications.shop, {
@@ -28,12 +37,12 @@ const toAnswer = (ok: number) =>
 const passing = (ok: number) => known(toAnswer(ok));
 
 describe('the plan to take the standby out of rotation', () => {
-  const plan = (change: Partial<Topology>) => planTakeOut('shop', app, topology('healthy', change));
+  const plan = (change: Partial<Topology>) => planTakeOut('shop', app, buildTopology('healthy', change));
   const homePassing = (ok: number) => {
     const probes = probesOf(HOMES.healthy).map((probe) =>
       probe.part === 'frontDoor' ? { ...probe, ...toAnswer(ok) } : probe,
     );
-    return evaluateHomeSamples([{ at: START, probes }]);
+    return evaluateHomeSamples([{ at: START_TIME, probes }]);
   };
   const standbySet = {
     name: traffic.record,
@@ -49,12 +58,16 @@ describe('the plan to take the standby out of rotation', () => {
     ['a promote holds users in the standby', { intendedRegion: STANDBY }, 'is out since a promote'],
     [
       'the writer is in the standby',
-      { database: known(database({ members: members('standby') })) },
+      { database: known(observedDatabase({ members: listMembers('standby') })) },
       'is out since a promote',
     ],
     ['home answers only 503', { home: homePassing(0) }, 'The application fails in us-east-1'],
     ['home fails a share of the requests', { home: homePassing(6) }, 'The application fails in us-east-1'],
-    ['home’s database is down', { home: homeOf({ database: 'lost' }, START) }, 'Users could not write in us-east-1'],
+    [
+      'home’s database is down',
+      { home: homeOf({ database: 'lost' }, START_TIME) },
+      'Users could not write in us-east-1',
+    ],
     ['no record set leads home', { recordSets: known([standbySet]) }, 'no record set that leads to us-east-1'],
   ])('refuses to take the standby out of rotation if %s', (_, change, why) => {
     expect(plan(change)).toMatchObject({ ok: false, failure: { sentence: expect.stringContaining(why) } });
@@ -63,8 +76,8 @@ describe('the plan to take the standby out of rotation', () => {
 
 describe('the last check before a rotation change', () => {
   type Row = [string, Partial<RotationEvidence>, string | undefined];
-  const well: RotationEvidence = { home: passing(10), standby: passing(10), database: known(database()) };
-  const writerInStandby = known(database({ members: members('standby') }));
+  const well: RotationEvidence = { home: passing(10), standby: passing(10), database: known(observedDatabase()) };
+  const writerInStandby = known(observedDatabase({ members: listMembers('standby') }));
 
   test.each<Row>([
     ['home is well', { standby: passing(0) }, undefined],
@@ -107,7 +120,7 @@ describe('the last check before a rotation change', () => {
     ],
     [
       'its database is stopped',
-      { database: known(database({ standbyCluster: stopped })) },
+      { database: known(observedDatabase({ standbyCluster: stopped })) },
       'the database in us-west-2 does not work (stopped)',
     ],
   ])('checks for blockers before returning the standby to rotation: %s', (_, change, obstacle) => {

@@ -3,24 +3,24 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { formatRecordChangeByHand, listTrafficWaitWarnings } from '../../../core/plan/traffic-wait.ts';
-import { buildShape, type Word } from '../../sim/stories/shape.ts';
-import { topology } from '../fixture.ts';
+import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
+import { buildTopology } from '../fixture.ts';
 
 const API = 'Users cannot move until Route 53’s API answers.';
 const HAND = 'Users cannot move until you change their records by hand.';
-const SINGLE: readonly Word[] = ['aurora-cluster', 'record'];
+const SINGLE: readonly ShapeWord[] = ['aurora-cluster', 'record'];
 const earlier = { recordsProblem: 'multivalue' };
 const recordSets = known([
   { name: 'shop.example.com', type: 'A', target: 'home.example.com', setIdentifier: undefined, routing: undefined },
 ]);
 const traffic = known({ answer: 'mixed', addresses: [] } as const);
 
-test.each<[string, string | undefined, readonly Word[], Partial<Topology>, ('detach' | 'adopt')?]>([
+test.each<[string, string | undefined, readonly ShapeWord[], Partial<Topology>, ('detach' | 'adopt')?]>([
   ['a silent API', API, SINGLE, {}],
   ['a server error', API, SINGLE, { recordSets: unknown('503', 'ServiceUnavailable') }],
   ['throttling', undefined, SINGLE, { recordSets: unknown('slow down', 'throttled') }],
   ['a missing right', undefined, SINGLE, { recordSets: unknown('denied', 'AccessDenied') }],
-  ['a home that answers', undefined, SINGLE, { home: topology('impaired').home }],
+  ['a home that answers', undefined, SINGLE, { home: buildTopology('impaired').home }],
   ['users who have begun to move', undefined, SINGLE, { traffic, earlier }],
   ['a writer that has moved', undefined, SINGLE, {}, 'adopt'],
   ['a failover pair', undefined, [...SINGLE, 'failover'], {}],
@@ -40,7 +40,7 @@ test.each<[string, string | undefined, readonly Word[], Partial<Topology>, ('det
 ])('the wait of a forced promote with %s: %s', (_, warning, words, change, method = undefined) => {
   const app = buildShape([...words, 'ecs']).applications['shop'] as ApplicationConfig;
   const move = { from: app.home, forced: true, database: { method: method ?? 'failover' } } as const;
-  const observed = topology('lost', { recordSets: unknown('no answer', 'silent'), ...change });
+  const observed = buildTopology('lost', { recordSets: unknown('no answer', 'silent'), ...change });
   expect(listTrafficWaitWarnings(app, move, observed)?.[0]).toBe(warning);
 });
 

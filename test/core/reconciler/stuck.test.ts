@@ -1,20 +1,24 @@
 import { describe, expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { findStuckReason } from '../../../core/reconciler/stuck.ts';
-import { fold, later, opening, planned, timed, vote } from '../fixture.ts';
-import { naming } from '../naming.ts';
+import { buildPlanAndFacts, castVote, eventAt, foldEvents, listRequestEvents, timeAt } from '../fixture.ts';
+import { textContaining } from '../text-containing.ts';
 
-const lost = planned('lost');
-const yes = [vote('bo', 'approve', 59, lost.plan)];
-const at_ms = (minutes: number): number => Date.parse(later(minutes * 60));
+const lost = buildPlanAndFacts('lost');
+const yes = [castVote('bo', 'approve', 59, lost.plan)];
+const at_ms = (minutes: number): number => Date.parse(timeAt(minutes * 60));
 const decided: NewEvent = {
   type: 'approval-decided',
   by: 'muster',
   data: { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
 };
 const operationWith = (...more: readonly (readonly [NewEvent, number])[]) =>
-  fold(
-    [...opening(lost.plan, lost.facts), timed(decided, 60), ...more.map(([event, seconds]) => timed(event, seconds))],
+  foldEvents(
+    [
+      ...listRequestEvents(lost.plan, lost.facts),
+      eventAt(decided, 60),
+      ...more.map(([event, seconds]) => eventAt(event, seconds)),
+    ],
     yes,
   );
 
@@ -23,7 +27,7 @@ const started: NewEvent = { type: 'step-started', by: 'x', data: { step: STEP, r
 const paused: NewEvent = {
   type: 'step-paused',
   by: 'x',
-  data: { step: STEP, why: 'no answer', deadline: later(9_999), nonce: 'n' },
+  data: { step: STEP, why: 'no answer', deadline: timeAt(9_999), nonce: 'n' },
 };
 const resumed: NewEvent = { type: 'step-resumed', by: 'bo', data: { step: STEP, choice: 'retry', by: 'bo' } };
 const done: NewEvent = { type: 'step-done', by: 'x', data: { step: STEP, outcome: 'done', detail: '' } };
@@ -44,7 +48,7 @@ describe('findStuckReason', () => {
   });
 
   test('an operation is stuck when a running step waits too long for another approval', () => {
-    const data = { round: 2, planHash: 'x', deadline: later(9_999), why: 'it takes too long', nonce: 'n' };
+    const data = { round: 2, planHash: 'x', deadline: timeAt(9_999), why: 'it takes too long', nonce: 'n' };
     const asked: NewEvent = { type: 'approval-asked', by: `step:${STEP}`, data };
     expect(findStuckReason(operationWith([started, 60], [asked, 120]), at_ms(4.9))).toBeUndefined();
     expect(findStuckReason(operationWith([started, 60], [asked, 120]), at_ms(5.1))).toBeDefined();
@@ -62,11 +66,11 @@ describe('findStuckReason', () => {
   test('the step `await-sync` counts as stuck only after 24 hours', () => {
     const sync: NewEvent = { type: 'step-started', by: 'x', data: { step: 'await-sync', region: 'us-east-1' } };
     expect(findStuckReason(operationWith([sync, 60]), at_ms(24 * 60))).toBeUndefined();
-    expect(findStuckReason(operationWith([sync, 60]), at_ms(24 * 60 + 2))).toEqual(naming('await-sync', 1440));
+    expect(findStuckReason(operationWith([sync, 60]), at_ms(24 * 60 + 2))).toEqual(textContaining('await-sync', 1440));
   });
 
   test('preflight’s wait for approval does not count towards being stuck', () => {
-    const data = { round: 2, planHash: 'x', deadline: later(9_999), why: 'home is ready', nonce: 'n' };
+    const data = { round: 2, planHash: 'x', deadline: timeAt(9_999), why: 'home is ready', nonce: 'n' };
     const check: NewEvent = { type: 'step-started', by: 'x', data: { step: 'preflight', region: 'us-east-1' } };
     const asked: NewEvent = { type: 'approval-asked', by: 'step:preflight', data };
     const answered: NewEvent = {
@@ -81,7 +85,7 @@ describe('findStuckReason', () => {
   });
 
   test('an operation is stuck when approvers are not asked within five minutes of the request', () => {
-    const unasked = fold(opening(lost.plan, lost.facts).slice(0, 2));
+    const unasked = foldEvents(listRequestEvents(lost.plan, lost.facts).slice(0, 2));
     expect(findStuckReason(unasked, at_ms(5))).toBeUndefined();
     expect(findStuckReason(unasked, at_ms(5.1))).toBeDefined();
   });
@@ -90,6 +94,6 @@ describe('findStuckReason', () => {
 test('an ended, drafted or not yet approved operation does not become stuck with age', () => {
   expect(findStuckReason(operationWith([started, 60], [paused, 120], [ended, 180]), at_ms(600))).toBeUndefined();
   expect(findStuckReason(operationWith([started, 60], [done, 120]), at_ms(600))).toBeUndefined();
-  expect(findStuckReason(fold(opening(lost.plan, lost.facts)), at_ms(600))).toBeUndefined();
-  expect(findStuckReason(fold(opening(lost.plan, lost.facts).slice(0, 1)), at_ms(600))).toBeUndefined();
+  expect(findStuckReason(foldEvents(listRequestEvents(lost.plan, lost.facts)), at_ms(600))).toBeUndefined();
+  expect(findStuckReason(foldEvents(listRequestEvents(lost.plan, lost.facts).slice(0, 1)), at_ms(600))).toBeUndefined();
 });

@@ -5,24 +5,24 @@ import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findDueScaleIn } from '../../../core/reconciler/due.ts';
 import { findBake, planIdleCapacity } from '../../../core/slack/bake.ts';
-import { acted } from '../../lambdas/steps/fixture.ts';
-import { notAdjusted, setCapacity } from '../acts.ts';
-import { approvedOperation, HOME, later, planned, service, shop, timed } from '../fixture.ts';
+import { stepActing } from '../../lambdas/steps/fixture.ts';
+import { capacityAct, notAdjusted } from '../acts.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, getShop, HOME, observedService, timeAt } from '../fixture.ts';
 
-const app = { ...shop(), bake_minutes: 30 };
-const at_ms = (seconds: number): number => Date.parse(later(seconds));
+const app = { ...getShop(), bake_minutes: 30 };
+const at_ms = (seconds: number): number => Date.parse(timeAt(seconds));
 const verified = (outcome: 'done' | 'skipped', seconds: number) =>
-  timed({ type: 'step-done', by: 'step:verify', data: { step: 'verify', outcome, detail: '' } }, seconds);
+  eventAt({ type: 'step-done', by: 'step:verify', data: { step: 'verify', outcome, detail: '' } }, seconds);
 const ended = (outcome: 'succeeded' | 'failed', seconds: number) =>
-  timed({ type: 'operation-ended', by: 'step:report', data: { outcome, why: '' } }, seconds);
+  eventAt({ type: 'operation-ended', by: 'step:report', data: { outcome, why: '' } }, seconds);
 const scaledIn = (left: readonly FailedAdjustment[], seconds: number) =>
-  timed({ type: 'side-scaled-in', by: 'muster:reconciler', data: { region: HOME, done: [], left } }, seconds);
+  eventAt({ type: 'side-scaled-in', by: 'muster:reconciler', data: { region: HOME, done: [], left } }, seconds);
 const moved = (...more: Parameters<typeof approvedOperation>[0] & object): Operation =>
-  approvedOperation([verified('done', 590), ended('succeeded', 600), ...more], planned('healthy'));
+  approvedOperation([verified('done', 590), ended('succeeded', 600), ...more], buildPlanAndFacts('healthy'));
 
 describe('the bake period of a planned move', () => {
   test('the bake period lasts for the configured minutes after a verified move', () => {
-    expect(findBake([moved()], app)?.endsAt).toBe(later(600 + 30 * 60));
+    expect(findBake([moved()], app)?.endsAt).toBe(timeAt(600 + 30 * 60));
   });
   test.each<[string, Operation]>([
     [
@@ -31,17 +31,17 @@ describe('the bake period of a planned move', () => {
     ],
     [
       'no check verified the move',
-      approvedOperation([verified('skipped', 590), ended('succeeded', 600)], planned('healthy')),
+      approvedOperation([verified('skipped', 590), ended('succeeded', 600)], buildPlanAndFacts('healthy')),
     ],
-    ['it failed', approvedOperation([verified('done', 590), ended('failed', 600)], planned('healthy'))],
-    ['it runs', approvedOperation([verified('done', 590)], planned('healthy'))],
+    ['it failed', approvedOperation([verified('done', 590), ended('failed', 600)], buildPlanAndFacts('healthy'))],
+    ['it runs', approvedOperation([verified('done', 590)], buildPlanAndFacts('healthy'))],
   ])('a move has no bake period if %s', (_, operation) => {
     expect(findBake([operation], app)).toBeUndefined();
   });
   test('a newer finished move cancels the pending scale-in, but a newer request does not', () => {
     const [older, at] = [moved(), at_ms(600 + 31 * 60)];
     expect(findDueScaleIn([approvedOperation([ended('succeeded', 600)]), older], app, at)).toBeUndefined();
-    expect(findDueScaleIn([approvedOperation([], planned('healthy')), older], app, at)).toBe(older);
+    expect(findDueScaleIn([approvedOperation([], buildPlanAndFacts('healthy')), older], app, at)).toBe(older);
   });
   test.each([
     ['is not scaled in during the bake period', 29 * 60, [], false],
@@ -67,7 +67,7 @@ describe('the bake period of a planned move', () => {
 test('scale-in lowers only services that are observed above their idle capacity', () => {
   const [web, orders] = app.services;
   if (web === undefined || orders === undefined) throw new Error('the example has two services');
-  const seen = [known(service({ region: HOME, min: 4, desired: 6, max: 24 })), unknown('no answer')];
+  const seen = [known(observedService({ region: HOME, min: 4, desired: 6, max: 24 })), unknown('no answer')];
   expect(planIdleCapacity(moved(), app, seen)).toEqual([
     {
       kind: 'service',
@@ -82,7 +82,9 @@ test('scale-in lowers only services that are observed above their idle capacity'
       },
     },
   ]);
-  expect(planIdleCapacity(moved(), app, [known(service({ region: HOME, min: 0, desired: 0, max: 1 }))])).toEqual([]);
+  expect(
+    planIdleCapacity(moved(), app, [known(observedService({ region: HOME, min: 0, desired: 0, max: 1 }))]),
+  ).toEqual([]);
 });
 
 test('after the bake period, a stopped service returns to idle capacity unless it is a worker', () => {
@@ -91,14 +93,14 @@ test('after the bake period, a stopped service returns to idle capacity unless i
   const resource = { kind: web.kind, name: web.name };
   const before = { min: 4, desired: 6, max: 24, suspended: ['ScheduledScalingSuspended'] };
   const after = { min: 0, desired: 0, max: 24, suspended: [] };
-  const stopped = acted('stop-writes', setCapacity('ecs web', HOME, [0, 0, 24]), 500, {
+  const stopped = stepActing('stop-writes', capacityAct('ecs web', HOME, [0, 0, 24]), 500, {
     resource,
     region: HOME,
     before,
     after,
   });
   const off = [...ECS_SUSPEND_FLAGS];
-  const seen = [known(service({ region: HOME, min: 0, desired: 0, max: 24, suspended: off }))];
+  const seen = [known(observedService({ region: HOME, min: 0, desired: 0, max: 24, suspended: off }))];
   expect(planIdleCapacity(moved(stopped), app, seen).map(({ change }) => change.before)).toEqual([
     { ...web.idle, suspended: ['ScheduledScalingSuspended'] },
   ]);
@@ -110,14 +112,14 @@ test('after the bake period, a stopped service returns to idle capacity unless i
   const none = { ...app, services: [{ ...web, idle: { min: 0, desired: 0, max: 2 } }] };
   const standing = { min: 0, desired: 0, max: 2, suspended: ['ScheduledScalingSuspended'] };
   expect(planIdleCapacity(moved(stopped), none, seen).map(({ change }) => change.before)).toEqual([standing]);
-  expect(planIdleCapacity(moved(stopped), none, [known(service({ region: HOME, ...standing }))])).toEqual([]);
+  expect(planIdleCapacity(moved(stopped), none, [known(observedService({ region: HOME, ...standing }))])).toEqual([]);
 });
 
 test('restores a service’s auto scaling settings when only a later change recorded them', () => {
   const [web] = app.services;
   if (web?.kind !== 'ecs') throw new Error('the example has a service of ECS');
   const stop = (seconds: number, before: object) =>
-    acted('stop-writes', setCapacity('ecs web', HOME, [0, 0, 24]), seconds, {
+    stepActing('stop-writes', capacityAct('ecs web', HOME, [0, 0, 24]), seconds, {
       resource: { kind: web.kind, name: web.name },
       region: HOME,
       before,
@@ -125,7 +127,9 @@ test('restores a service’s auto scaling settings when only a later change reco
     });
   const suspended = ['ScheduledScalingSuspended'];
   const operation = moved(stop(500, { desired: 6 }), stop(510, { min: 4, desired: 0, max: 24, suspended }));
-  const seen = [known(service({ region: HOME, min: 0, desired: 0, max: 24, suspended: [...ECS_SUSPEND_FLAGS] }))];
+  const seen = [
+    known(observedService({ region: HOME, min: 0, desired: 0, max: 24, suspended: [...ECS_SUSPEND_FLAGS] })),
+  ];
   expect(planIdleCapacity(operation, app, seen).map(({ change }) => change.before)).toEqual([
     { ...web.idle, suspended },
   ]);

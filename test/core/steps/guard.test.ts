@@ -9,32 +9,39 @@ import {
   type GuardedChange,
   isRefusedByGuard,
 } from '../../../core/steps/guard.ts';
-import { approvals, approvedBy, end, noReturn, operationWith, promoted } from '../../lambdas/reconciler/operations.ts';
-import { acted, ended } from '../../lambdas/steps/fixture.ts';
+import {
+  APPROVING_VOTES,
+  approvedAt,
+  buildOperation,
+  noReturnAt,
+  operationEnded,
+  promoted,
+} from '../../lambdas/reconciler/operations.ts';
+import { stepActing, stepDone } from '../../lambdas/steps/fixture.ts';
 import { notAdjusted, PUT_FLAG } from '../acts.ts';
-import { approvedOperation, HOME, later, planned, STANDBY, timed } from '../fixture.ts';
-import { AT_HOME, AWAY, placed, type Where, WORKING, withWorkers } from '../placed.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, HOME, STANDBY, timeAt } from '../fixture.ts';
+import { AT_HOME, AWAY, buildWorkloadPlacement, WORKING, type WorkloadScene, withWorkers } from '../placed.ts';
 
 const app = withWorkers();
-const steps = [ended('promote-database', 200), ended('switch-traffic', 300, 'done', { pinned: true })];
+const steps = [stepDone('promote-database', 200), stepDone('switch-traffic', 300, 'done', { pinned: true })];
 const forced = promoted('fenced', steps);
-const plannedMove = approvedOperation([...steps, end('succeeded', 400)], planned('healthy'));
+const plannedMove = approvedOperation([...steps, operationEnded('succeeded', 400)], buildPlanAndFacts('healthy'));
 const turned = (one: Operation): Operation => ({ ...one, plan: { ...one.plan, from: STANDBY, to: HOME } });
-const asking = operationWith();
-const moving = operationWith([...approvedBy(60), ended('preflight', 62)], approvals);
+const asking = buildOperation();
+const moving = buildOperation([...approvedAt(60), stepDone('preflight', 62)], APPROVING_VOTES);
 
 type Operations = { holder?: Operation; running?: Operation; app?: ApplicationConfig };
-const factsOf = (where: Where, of: Operations = {}) => ({
+const factsOf = (where: WorkloadScene, of: Operations = {}) => ({
   app: of.app ?? app,
-  placement: placed(where),
+  placement: buildWorkloadPlacement(where),
   intentHolder: of.holder,
   otherRunningOperation: of.running,
 });
-const verdict = (change: GuardedChange, where: Where, of?: Operations) =>
+const verdict = (change: GuardedChange, where: WorkloadScene, of?: Operations) =>
   checkGuardedChange(change, factsOf(where, of))?.code ?? 'allowed';
 
 describe('the guard on lowering capacity', () => {
-  test.each<[Where, string]>([
+  test.each<[WorkloadScene, string]>([
     [AT_HOME, 'allowed'],
     [{ ...AT_HOME, home: 'lost' }, 'allowed'],
     [{ writer: 'none', users: [HOME] }, 'allowed'],
@@ -56,7 +63,7 @@ describe('the guard on lowering capacity', () => {
 
 describe('the guard on routing users', () => {
   const down = { door: 'failing' } as const;
-  test.each<[Where, string]>([
+  test.each<[WorkloadScene, string]>([
     [{ writer: STANDBY, users: [HOME] }, 'allowed'],
     [{ writer: 'none', users: [HOME] }, 'allowed'],
     [AT_HOME, 'cannot-write'],
@@ -117,10 +124,10 @@ test('a worker may be stopped when the location of the writer and users is unkno
 });
 
 describe('a fence', () => {
-  const fence = (holder: Operation, where: Where, region = HOME, running?: Operation) =>
+  const fence = (holder: Operation, where: WorkloadScene, region = HOME, running?: Operation) =>
     verdict({ kind: 'fence', region, intentHolder: holder }, where, { holder, ...(running && { running }) });
-  const runs = operationWith([...approvedBy(60), noReturn(80)], approvals);
-  const cut = operationWith([...approvedBy(60), noReturn(80), end('failed', 400)], approvals);
+  const runs = buildOperation([...approvedAt(60), noReturnAt(80)], APPROVING_VOTES);
+  const cut = buildOperation([...approvedAt(60), noReturnAt(80), operationEnded('failed', 400)], APPROVING_VOTES);
 
   test('allows a fence only for the region and scope that were approved', () => {
     expect([fence(forced, AWAY), fence(forced, AT_HOME, STANDBY), fence(plannedMove, AWAY)]).toEqual([
@@ -133,11 +140,11 @@ describe('a fence', () => {
     expect(fence(forced, { writer: STANDBY, users: [HOME] })).toBe('allowed');
   });
   describe('an application without a database', () => {
-    const away: Where = { writer: 'none', users: [STANDBY] };
-    const home: Where = { writer: 'none', users: [HOME] };
+    const away: WorkloadScene = { writer: 'none', users: [STANDBY] };
+    const home: WorkloadScene = { writer: 'none', users: [HOME] };
     const withVerdict = (state: 'fenced' | 'unknown', atWork: string[], seconds: number): Operation => ({
       ...forced,
-      home: { ...forced.home, fence: { fence: state, detail: '', atWork, at: later(seconds) } },
+      home: { ...forced.home, fence: { fence: state, detail: '', atWork, at: timeAt(seconds) } },
     });
     const awake = withVerdict('unknown', ['web:6'], 4_940);
     test('without a database, refuses to fence a region that may have users after the move has ended', () => {
@@ -151,10 +158,13 @@ describe('a fence', () => {
       expect([fence(runs, home), fence(cut, home)]).toEqual(['allowed', 'users-there']);
     });
     test('allows fencing a region whose DNS change is still pending, unless Muster was interrupted', () => {
-      const left = ended('switch-traffic', 100, 'adopted', { pinned: false, recordsLeft: true });
-      const ran = operationWith([...approvedBy(60), ended('preflight', 62), left, end('succeeded', 120)], approvals);
+      const left = stepDone('switch-traffic', 100, 'adopted', { pinned: false, recordsLeft: true });
+      const ran = buildOperation(
+        [...approvedAt(60), stepDone('preflight', 62), left, operationEnded('succeeded', 120)],
+        APPROVING_VOTES,
+      );
       const holder: Operation = { ...ran, plan: { ...ran.plan, database: { method: 'none' } } };
-      const watched = { ...holder, activity: { lastEventAt: later(4_950) } };
+      const watched = { ...holder, activity: { lastEventAt: timeAt(4_950) } };
       expect([fence(watched, home), fence(holder, home)]).toEqual(['allowed', 'users-there']);
     });
     test('waits 6 minutes before fencing a region that was manually reopened', () => {
@@ -176,13 +186,16 @@ describe('a fence', () => {
     expect(fence(cut, { ...AT_HOME, writer: null })).toBe('allowed');
   });
   test('refuses to fence the writer’s region after an interruption or long after the database move', () => {
-    const interrupted = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
-    const waitsLong = operationWith([...approvedBy(60), noReturn(80), ended('promote-database', 200)], approvals);
+    const interrupted = buildOperation([...approvedAt(60), stepDone('preflight', 62), noReturnAt(80)], APPROVING_VOTES);
+    const waitsLong = buildOperation(
+      [...approvedAt(60), noReturnAt(80), stepDone('promote-database', 200)],
+      APPROVING_VOTES,
+    );
     expect([fence(interrupted, AT_HOME), fence(waitsLong, AT_HOME)]).toEqual(['writer-there', 'writer-there']);
     expect([fence(interrupted, AWAY), fence(waitsLong, AWAY)]).toEqual(['unobserved', 'allowed']);
   });
   test('allows fencing home after a detach although Muster was interrupted', () => {
-    const holder = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
+    const holder = buildOperation([...approvedAt(60), stepDone('preflight', 62), noReturnAt(80)], APPROVING_VOTES);
     const facts = factsOf(AWAY, { holder });
     const value = { region: STANDBY, takesRemoteWrites: false, oldRegion: HOME };
     const placement = { ...facts.placement, writer: { known: true, at: facts.placement.at, value } as const };
@@ -200,7 +213,7 @@ describe('a fence', () => {
   test('keeps home fenced when the standby fails, unless all users have returned', () => {
     const failing = { writer: 'unknown', standby: { door: 'silent' } } as const;
     for (const users of [[STANDBY], [HOME, STANDBY]]) expect(fence(forced, { ...failing, users })).toBe('allowed');
-    const neverLeft = promoted('fenced', [ended('promote-database', 200)]);
+    const neverLeft = promoted('fenced', [stepDone('promote-database', 200)]);
     expect(fence(neverLeft, { ...failing, users: [HOME] })).toBe('allowed');
   });
   test('allows a fence while RDS is unreachable if the writer was already seen to move', () => {
@@ -209,7 +222,7 @@ describe('a fence', () => {
   });
   test('keeps home fenced until a failback starts its tasks', () => {
     const data = { step: 'scale-out', region: HOME } as const;
-    const starts = operationWith([timed({ type: 'step-started', by: 'step:scale-out', data }, 60)]);
+    const starts = buildOperation([eventAt({ type: 'step-started', by: 'step:scale-out', data }, 60)]);
     expect(fence(forced, AWAY, HOME, turned(asking))).toBe('allowed');
     expect(fence(forced, AWAY, HOME, turned(starts))).toBe('in-use');
     expect(fence(forced, AWAY, HOME, starts)).toBe('allowed');
@@ -234,7 +247,7 @@ describe('a concurrent operation', () => {
   });
   test('allows stopping the standby’s workers when the writer returned home during an interrupted move', () => {
     const activity = {
-      lastEventAt: later(4_990),
+      lastEventAt: timeAt(4_990),
       interruption: { length_s: 900, backHomeEvidence: 'the writer is home' },
     };
     const running = { ...moving, activity };
@@ -243,7 +256,7 @@ describe('a concurrent operation', () => {
 });
 
 describe('a move outside Muster', () => {
-  const moved = (where: Where, holder: Operation | undefined, of = app) =>
+  const moved = (where: WorkloadScene, holder: Operation | undefined, of = app) =>
     findExternalMove(factsOf(where, { ...(holder && { holder }), app: of }))?.movedParts;
   const usersHome = { writer: 'none', users: [HOME] };
 
@@ -256,7 +269,7 @@ describe('a move outside Muster', () => {
     expect(moved(usersHome, plannedMove)).toEqual(['users']);
     expect(moved(AWAY, turned(plannedMove))).toEqual(['writer', 'users']);
   });
-  test.each<Where>([
+  test.each<WorkloadScene>([
     AWAY,
     { writer: null, users: [HOME, STANDBY] },
     { writer: 'unknown', users: 'unknown' },
@@ -266,12 +279,16 @@ describe('a move outside Muster', () => {
   });
   test('does not mistake Muster’s own unfinished move for an external move', () => {
     expect(moved(AT_HOME, undefined)).toBeUndefined();
-    expect(moved(AT_HOME, operationWith([...approvedBy(60), noReturn(80), end('failed', 400)]))).toBeUndefined();
-    expect(moved(usersHome, promoted('fenced', [ended('switch-traffic', 300, 'skipped')]))).toBeUndefined();
-    expect(moved(usersHome, promoted('fenced', [acted('switch-traffic', PUT_FLAG, 4_900), ...steps]))).toBeUndefined();
+    expect(
+      moved(AT_HOME, buildOperation([...approvedAt(60), noReturnAt(80), operationEnded('failed', 400)])),
+    ).toBeUndefined();
+    expect(moved(usersHome, promoted('fenced', [stepDone('switch-traffic', 300, 'skipped')]))).toBeUndefined();
+    expect(
+      moved(usersHome, promoted('fenced', [stepActing('switch-traffic', PUT_FLAG, 4_900), ...steps])),
+    ).toBeUndefined();
   });
   test('does not mistake a Route 53 health check failover for an external move', () => {
-    const left = promoted('fenced', [ended('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true })]);
+    const left = promoted('fenced', [stepDone('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true })]);
     expect(moved(usersHome, left)).toBeUndefined();
     const checked = { ...app, traffic: { ...app.traffic, homeCheckId: 'h' } };
     expect(moved({ writer: HOME, users: [STANDBY] }, turned(plannedMove), checked)).toBeUndefined();
@@ -287,17 +304,17 @@ describe('a move outside Muster', () => {
   });
 });
 
-test.each<['lower-capacity' | 'keep-capacity', Where, string | undefined]>([
+test.each<['lower-capacity' | 'keep-capacity', WorkloadScene, string | undefined]>([
   ['lower-capacity', { ...AWAY, hasNoFollower: true }, 'no-follower'],
   ['keep-capacity', { ...AWAY, hasNoFollower: true }, undefined],
   ['lower-capacity', AWAY, undefined],
   ['lower-capacity', { ...AWAY, writer: 'none' }, undefined],
 ])('refuses scale-in after the bake period only if the writer has no replica: %s with %j', (kind, where, code) => {
-  expect(checkBakeEnd({ kind, region: HOME }, placed(where))?.code).toBe(code);
+  expect(checkBakeEnd({ kind, region: HOME }, buildWorkloadPlacement(where))?.code).toBe(code);
 });
 
 test('allows routing users to a region of unknown health if they are all there already', () => {
-  const placement = placed({ writer: 'none', users: [STANDBY] });
+  const placement = buildWorkloadPlacement({ writer: 'none', users: [STANDBY] });
   const frontDoor = { known: false, why: 'no answer', at: placement.at } as const;
   const regions = { ...placement.regions, [STANDBY]: { ...getRegionPlacement(placement, STANDBY), frontDoor } };
   const facts = { ...factsOf(AWAY), placement: { ...placement, regions } };
@@ -338,6 +355,6 @@ describe('after a change of home', () => {
   });
 
   test('a placement knows nothing of the former home', () => {
-    expect(getRegionPlacement(placed(AWAY), FORMER).frontDoor.known).toBe(false);
+    expect(getRegionPlacement(buildWorkloadPlacement(AWAY), FORMER).frontDoor.known).toBe(false);
   });
 });

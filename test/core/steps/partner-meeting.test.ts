@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Note } from '../../../core/engine/runner/notes.ts';
 import { decidePartnerWait, mayWaitForPartners } from '../../../core/steps/partner-meeting.ts';
-import { approvedOperation, config, later, planned, STANDBY, timed } from '../fixture.ts';
+import { approvedOperation, buildPlanAndFacts, buildTestConfig, eventAt, STANDBY, timeAt } from '../fixture.ts';
 
 const step = 'promote-database';
 const by = `step:${step}`;
@@ -16,20 +16,20 @@ const READY: Note = {
 };
 const QUESTION: Note = { ...READY, lacks: 'move', isQuestion: true };
 
-const noteAt = (at_s: number, note: Note = READY) => timed({ type: 'step-noted', by, data: { step, note } }, at_s);
+const noteAt = (at_s: number, note: Note = READY) => eventAt({ type: 'step-noted', by, data: { step, note } }, at_s);
 const skipAt = (at_s: number) =>
-  timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'skip', by: 'bo' } }, at_s);
-const buildMove = (...events: readonly ReturnType<typeof timed>[]): Operation =>
+  eventAt({ type: 'step-resumed', by: 'bo', data: { step, choice: 'skip', by: 'bo' } }, at_s);
+const buildMove = (...events: readonly ReturnType<typeof eventAt>[]): Operation =>
   approvedOperation(
-    [timed({ type: 'step-started', by, data: { step, region: STANDBY } }, 100), ...events],
-    planned('healthy'),
+    [eventAt({ type: 'step-started', by, data: { step, region: STANDBY } }, 100), ...events],
+    buildPlanAndFacts('healthy'),
   );
 const findLack = (operation: Operation, move: Operation, now_s: number) =>
   decidePartnerWait({
-    config: config(),
+    config: buildTestConfig(),
     operation,
     step,
-    now_ms: Date.parse(later(now_s)),
+    now_ms: Date.parse(timeAt(now_s)),
     partners: [{ name: 'blog', move, isBehind: true }],
   })?.lacks;
 
@@ -59,10 +59,12 @@ test('a partner is ready although people have declined a later question', () => 
 
 test('only a Skip of the question about the partner moves an application alone', () => {
   const objection = noteAt(120, { kind: 'gate-closed', says: 'the target fails' });
-  expect(mayWaitForPartners(config(), buildMove(noteAt(110, QUESTION), skipAt(130)), step)).toBe(false);
-  expect(mayWaitForPartners(config(), buildMove(noteAt(110, QUESTION), objection, skipAt(130)), step)).toBe(true);
+  expect(mayWaitForPartners(buildTestConfig(), buildMove(noteAt(110, QUESTION), skipAt(130)), step)).toBe(false);
+  expect(mayWaitForPartners(buildTestConfig(), buildMove(noteAt(110, QUESTION), objection, skipAt(130)), step)).toBe(
+    true,
+  );
 });
 
 test('a forced move never waits', () => {
-  expect(mayWaitForPartners(config(), approvedOperation([], planned('lost')), step)).toBe(false);
+  expect(mayWaitForPartners(buildTestConfig(), approvedOperation([], buildPlanAndFacts('lost')), step)).toBe(false);
 });

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { type CheckContext, type CheckOutcome, ReadError } from '../../../core/checks/check.ts';
 import { checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
-import { answering, NOW } from '../features/readiness/world.ts';
-import { shop } from '../fixture.ts';
+import { fakeAnswers, NOW } from '../features/readiness/world.ts';
+import { getShop } from '../fixture.ts';
 
-const { traffic } = shop();
+const { traffic } = getShop();
 const [HOME, STANDBY] = [traffic.home.target, traffic.standby.target];
 const toHost = (FullyQualifiedDomainName: string, more: object = {}): object => ({ FullyQualifiedDomainName, ...more });
 const toSet = (target: string, healthCheckId?: string): RecordSetSummary => ({
@@ -19,7 +19,9 @@ const toSet = (target: string, healthCheckId?: string): RecordSetSummary => ({
 const ON_HOME = [toSet(HOME, 'hc'), toSet(STANDBY)];
 const ON_STANDBY = [toSet(HOME), toSet(STANDBY, 'hc')];
 const ON_BOTH = [toSet(HOME, 'hc'), toSet(STANDBY, 'hc')];
-const withTraffic = (keys: object): Partial<CheckContext> => ({ app: { ...shop(), traffic: { ...traffic, ...keys } } });
+const withTraffic = (keys: object): Partial<CheckContext> => ({
+  app: { ...getShop(), traffic: { ...traffic, ...keys } },
+});
 const toParent = (HealthThreshold: number, ...ChildHealthChecks: string[]): object => ({
   HealthThreshold,
   ChildHealthChecks,
@@ -31,14 +33,14 @@ function judge(
   sets: readonly RecordSetSummary[],
   context?: Partial<CheckContext>,
 ): Promise<readonly CheckOutcome[]> {
-  const read = answering({
+  const read = fakeAnswers({
     'route53:GetHealthCheck': ({ input: { HealthCheckId: id } }) => {
       if (id === 'denied') throw new ReadError('denied', 'it', 'no permission', 'allow it');
       return { HealthCheck: { HealthCheckConfig: id === 'hc' ? config : toHost(String(id)) } };
     },
   });
   return checkRoutingHealthChecks(
-    { appName: 'shop', app: shop(), fleet: {}, read, now: NOW, ...context },
+    { appName: 'shop', app: getShop(), fleet: {}, read, now: NOW, ...context },
     ['hc'],
     sets,
   );

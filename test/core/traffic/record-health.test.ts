@@ -3,10 +3,10 @@ import type { CheckContext } from '../../../core/checks/check.ts';
 import { readTrafficRecords } from '../../../core/traffic/read-records.ts';
 import { checkRecordHealthChecks, checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
 import { checkCalculatedHealthCheck } from '../../../core/traffic/stop/checks.ts';
-import { answering, NOW } from '../features/readiness/world.ts';
-import { config } from '../fixture.ts';
+import { fakeAnswers, NOW } from '../features/readiness/world.ts';
+import { buildTestConfig } from '../fixture.ts';
 
-const { shop, blog } = config().applications;
+const { shop, blog } = buildTestConfig().applications;
 if (shop === undefined || blog === undefined) throw new Error('muster.yaml lacks an application');
 
 const set = (Name: string, Failover: string, change: object = {}) => ({
@@ -18,7 +18,7 @@ const set = (Name: string, Failover: string, change: object = {}) => ({
   ...change,
 });
 const judge = async (host: string | object, ...sets: object[]) => {
-  const read = answering({
+  const read = fakeAnswers({
     'route53:ListResourceRecordSets': { ResourceRecordSets: sets },
     'route53:GetHealthCheck': {
       HealthCheck: { HealthCheckConfig: typeof host === 'string' ? { FullyQualifiedDomainName: host } : host },
@@ -71,7 +71,7 @@ test('with `homeCheckId`, the PRIMARY record needs a calculated health check tha
   const app = { ...shop, traffic: { ...traffic, homeCheckId: 'own' } };
   const look = async (HealthThreshold: number, ...ChildHealthChecks: string[]) => {
     const config = { Type: 'CALCULATED', HealthThreshold, ChildHealthChecks };
-    const read = answering({
+    const read = fakeAnswers({
       'route53:ListResourceRecordSets': { ResourceRecordSets: [set('shop.example.com.', 'PRIMARY', checked)] },
       'route53:GetHealthCheck': { HealthCheck: { HealthCheckConfig: config } },
     });

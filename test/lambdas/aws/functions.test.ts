@@ -8,20 +8,20 @@ import {
 import { invokeRedraw } from '../../../lambdas/aws/functions.ts';
 import { publishPagerMessage } from '../../../lambdas/aws/pager.ts';
 import { invokeApprove } from '../../../lambdas/slack/functions.ts';
-import { ID } from '../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, no, SILENT, silence } from '../aws.ts';
+import { OPERATION_ID } from '../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, SILENT, serverError, timeoutError } from '../aws.ts';
 import { ENVIRONMENT } from '../memory-ledger.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const environment = { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
 const MACHINE = 'arn:aws:states:us-west-2:1:stateMachine:muster-promote';
-const EXECUTION = `arn:aws:states:us-west-2:1:execution:muster-promote:${ID}`;
+const EXECUTION = `arn:aws:states:us-west-2:1:execution:muster-promote:${OPERATION_ID}`;
 
 describe('a Step Functions execution', () => {
-  const seen = (answer: Answer) => {
+  const seen = (answer: FakeAwsAnswer) => {
     const calls = fakeAws({ DescribeExecution: answer });
-    return observeExecution(environment, ID).then((found) => ({ found, calls }));
+    return observeExecution(environment, OPERATION_ID).then((found) => ({ found, calls }));
   };
   test.each([
     ['RUNNING', 'RUNNING'],
@@ -44,16 +44,16 @@ describe('a Step Functions execution', () => {
     expect((await seen({ status: 'FAILED', error: '', cause: 'a path' })).found.cause).toBe('a path');
   });
   test('reports an execution as missing only on ExecutionDoesNotExist', async () => {
-    expect((await seen(no('ExecutionDoesNotExist'))).found.status).toBe('MISSING');
-    for (const error of [no('AccessDeniedException'), fails(), silence()]) {
+    expect((await seen(clientError('ExecutionDoesNotExist'))).found.status).toBe('MISSING');
+    for (const error of [clientError('AccessDeniedException'), serverError(), timeoutError()]) {
       await expect(seen(error)).rejects.toBe(error);
     }
   });
   test('starts an execution named after the operation', async () => {
     const calls = fakeAws({ StartExecution: {} });
-    expect(await startExecution(environment, ID)).toBe('started');
+    expect(await startExecution(environment, OPERATION_ID)).toBe('started');
     expect(calls.map(({ input }) => input)).toEqual([
-      { stateMachineArn: MACHINE, name: ID, input: `{"operation":"${ID}"}` },
+      { stateMachineArn: MACHINE, name: OPERATION_ID, input: `{"operation":"${OPERATION_ID}"}` },
     ]);
   });
   test.each([
@@ -61,14 +61,14 @@ describe('a Step Functions execution', () => {
     ['FAILED', 'closed'],
     ['SUCCEEDED', 'closed'],
   ])('starting an execution that is already %s returns `%s`', async (status, expected) => {
-    fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status } });
-    expect(await startExecution(environment, ID)).toBe(expected);
+    fakeAws({ StartExecution: clientError('ExecutionAlreadyExists'), DescribeExecution: { status } });
+    expect(await startExecution(environment, OPERATION_ID)).toBe(expected);
   });
-  test.each([no('ExecutionLimitExceeded'), fails('ExecutionAlreadyExists'), silence()])(
+  test.each([clientError('ExecutionLimitExceeded'), serverError('ExecutionAlreadyExists'), timeoutError()])(
     'rethrows when StartExecution fails with %s',
     async (error) => {
       fakeAws({ StartExecution: error });
-      await expect(startExecution(environment, ID)).rejects.toBe(error);
+      await expect(startExecution(environment, OPERATION_ID)).rejects.toBe(error);
     },
   );
   test('rejects an unknown operation kind without calling Step Functions', async () => {
@@ -78,8 +78,8 @@ describe('a Step Functions execution', () => {
     expect(calls).toEqual([]);
   });
   test('lists the running executions of every operation kind except the self-test', async () => {
-    const running: Readonly<Record<string, Answer>> = {
-      promote: { executions: [{ name: ID }, {}] },
+    const running: Readonly<Record<string, FakeAwsAnswer>> = {
+      promote: { executions: [{ name: OPERATION_ID }, {}] },
       failback: { executions: [{ name: 'failback-blog-1' }] },
       unfence: {},
       drill: {},
@@ -89,31 +89,31 @@ describe('a Step Functions execution', () => {
     };
     const calls = fakeAws({
       ListExecutions: ({ stateMachineArn }: { stateMachineArn: string }) =>
-        running[stateMachineArn.split(':muster-').at(-1) ?? ''] ?? no('AccessDeniedException'),
+        running[stateMachineArn.split(':muster-').at(-1) ?? ''] ?? clientError('AccessDeniedException'),
     });
-    expect(await listRunningOperations(environment)).toEqual([ID, 'failback-blog-1']);
+    expect(await listRunningOperations(environment)).toEqual([OPERATION_ID, 'failback-blog-1']);
     expect(calls.map(({ input }) => input['statusFilter'])).toEqual(Object.keys(running).map(() => 'RUNNING'));
   });
   test('listing executions ignores a missing state machine and rethrows other errors', async () => {
-    fakeAws({ ListExecutions: no('StateMachineDoesNotExist') });
+    fakeAws({ ListExecutions: clientError('StateMachineDoesNotExist') });
     expect(await listRunningOperations(environment)).toEqual([]);
-    for (const error of [no('AccessDeniedException'), fails(), silence()]) {
+    for (const error of [clientError('AccessDeniedException'), serverError(), timeoutError()]) {
       fakeAws({ ListExecutions: error });
       await expect(listRunningOperations(environment)).rejects.toBe(error);
     }
   });
   test('only logs the error when a task token has timed out', async () => {
     const log = vi.spyOn(console, 'info').mockImplementation(() => undefined);
-    const calls = fakeAws({ SendTaskSuccess: no('TaskTimedOut') });
+    const calls = fakeAws({ SendTaskSuccess: clientError('TaskTimedOut') });
     await wakeExecution(environment, 'token');
-    expect(inputsOf(calls, 'SendTaskSuccess')).toEqual([{ taskToken: 'token', output: '{}' }]);
+    expect(listInputs(calls, 'SendTaskSuccess')).toEqual([{ taskToken: 'token', output: '{}' }]);
     expect(JSON.stringify(log.mock.calls)).toContain('TaskTimedOut');
   });
 });
 
 describe('invokeApprove', () => {
   const inbound = { body: 'b' } as unknown as Parameters<typeof invokeApprove>[1];
-  const asked = (answer: Answer, type: 'Event' | 'RequestResponse' = 'RequestResponse') => {
+  const asked = (answer: FakeAwsAnswer, type: 'Event' | 'RequestResponse' = 'RequestResponse') => {
     const calls = fakeAws({ Invoke: answer });
     return { calls, says: invokeApprove(ENVIRONMENT, inbound, type) };
   };
@@ -130,7 +130,7 @@ describe('invokeApprove', () => {
     );
     await expect(asked({ FunctionError: 'Unhandled' }).says).rejects.toThrow('approve');
     await expect(asked(payload('not json')).says).rejects.toThrow();
-    await expect(asked(silence()).says).rejects.toMatchObject(SILENT);
+    await expect(asked(timeoutError()).says).rejects.toMatchObject(SILENT);
   });
   test('invokes the approve function with the requested invocation type', async () => {
     for (const type of ['Event', 'RequestResponse'] as const) {
@@ -146,14 +146,18 @@ describe('invokeApprove', () => {
 
 test('invokes the notify function asynchronously to refresh a Slack message', async () => {
   const calls = fakeAws({ Invoke: {} });
-  await invokeRedraw(ENVIRONMENT, ID);
+  await invokeRedraw(ENVIRONMENT, OPERATION_ID);
   expect(calls).toMatchObject([{ input: { FunctionName: 'muster-notify', InvocationType: 'Event' } }]);
-  expect(Buffer.from(calls[0]?.input['Payload'] as Uint8Array).toString()).toBe(`{"redraw":["${ID}"]}`);
+  expect(Buffer.from(calls[0]?.input['Payload'] as Uint8Array).toString()).toBe(`{"redraw":["${OPERATION_ID}"]}`);
 });
 
 describe('publishPagerMessage', () => {
   const TOPIC = 'arn:aws:sns:eu-west-1:1:pages';
-  const page = { incidentName: ID, subject: 'approval needed', text: 'You are paged because "no one" answered.' };
+  const page = {
+    incidentName: OPERATION_ID,
+    subject: 'approval needed',
+    text: 'You are paged because "no one" answered.',
+  };
   const sent = async (change: object = {}) => {
     const calls = fakeAws({ Publish: {} });
     await publishPagerMessage(TOPIC, { ...page, ...change });
@@ -174,7 +178,7 @@ describe('publishPagerMessage', () => {
     const { subject, texts } = await sent(change);
     expect(subject).toMatch(new RegExp(`^${state}: `));
     expect(JSON.parse(texts['https'] ?? '')).toMatchObject({
-      AlarmName: ID,
+      AlarmName: OPERATION_ID,
       NewStateValue: state,
       NewStateReason: page.text,
     });
@@ -182,7 +186,7 @@ describe('publishPagerMessage', () => {
     expect([texts['default'], texts['sms']]).toEqual([page.text, subject]);
   });
   test('throws when SNS rejects the pager message', async () => {
-    fakeAws({ Publish: no('NotFound') });
+    fakeAws({ Publish: clientError('NotFound') });
     await expect(publishPagerMessage(TOPIC, page)).rejects.toThrow('NotFound');
   });
 });

@@ -8,8 +8,17 @@ import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { createBlockRuleClient } from '../../../lambdas/compute/block-rule.ts';
 import { createEcsTaskClient } from '../../../lambdas/compute/ecs/tasks.ts';
-import { shop } from '../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, inTurn, no, SILENT, silence } from '../aws.ts';
+import { getShop } from '../../core/fixture.ts';
+import {
+  answerInTurn,
+  clientError,
+  type FakeAwsAnswer,
+  fakeAws,
+  listInputs,
+  SILENT,
+  serverError,
+  timeoutError,
+} from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -30,13 +39,13 @@ describe('the fence’s 503 listener rule', () => {
     RuleArn: `arn:theirs-${Priority}`,
     Actions: [{ Type: 'forward' }],
   });
-  const client = () => createBlockRuleClient('us-east-1', reach, shop());
+  const client = () => createBlockRuleClient('us-east-1', reach, getShop());
   const seen = async (...pages: readonly (readonly object[])[]) => {
     const answers = pages.map((Rules, index) => ({
       Rules,
       ...(index < pages.length - 1 ? { NextMarker: `p${index + 2}` } : {}),
     }));
-    const calls = fakeAws({ DescribeRules: inTurn(...answers), DeleteRule: {} });
+    const calls = fakeAws({ DescribeRules: answerInTurn(...answers), DeleteRule: {} });
     return { calls, listener: await client().observe(LISTENER) };
   };
 
@@ -64,15 +73,18 @@ describe('the fence’s 503 listener rule', () => {
   });
   test('searches every page of listener rules for the 503 rule', async () => {
     const { calls } = await seen([theirs('2')], [theirs('3')]);
-    expect(inputsOf(calls, 'DescribeRules')).toEqual([
+    expect(listInputs(calls, 'DescribeRules')).toEqual([
       { ListenerArn: LISTENER },
       { ListenerArn: LISTENER, Marker: 'p2' },
     ]);
   });
-  test.each([silence(), fails(), no('ListenerNotFound')])('throws when DescribeRules fails (%s)', async (error) => {
-    fakeAws({ DescribeRules: error });
-    await expect(client().observe(LISTENER)).rejects.toBe(error);
-  });
+  test.each([timeoutError(), serverError(), clientError('ListenerNotFound')])(
+    'throws when DescribeRules fails (%s)',
+    async (error) => {
+      fakeAws({ DescribeRules: error });
+      await expect(client().observe(LISTENER)).rejects.toBe(error);
+    },
+  );
   test('creates the 503 rule at priority 1 for all paths', async () => {
     const calls = fakeAws({ DescribeRules: { Rules: [] }, CreateRule: {} });
     await client().createBlockRules(LISTENER);
@@ -97,19 +109,19 @@ describe('the fence’s 503 listener rule', () => {
   });
   test('deletes only Muster’s 503 rules, at any priority', async () => {
     const calls = fakeAws({
-      DescribeRules: inTurn(
+      DescribeRules: answerInTurn(
         { Rules: [theirs('1'), ours('2', 'arn:a')], NextMarker: 'p2' },
         { Rules: [ours('9', 'arn:b')], NextMarker: '' },
       ),
       DeleteRule: {},
     });
     await client().deleteBlockRules(LISTENER);
-    expect(inputsOf(calls, 'DeleteRule')).toEqual([{ RuleArn: 'arn:a' }, { RuleArn: 'arn:b' }]);
+    expect(listInputs(calls, 'DeleteRule')).toEqual([{ RuleArn: 'arn:a' }, { RuleArn: 'arn:b' }]);
   });
   test('deletes nothing when the 503 rule is already gone', async () => {
     const calls = fakeAws({ DescribeRules: {} });
     await client().deleteBlockRules(LISTENER);
-    expect(inputsOf(calls, 'DeleteRule')).toEqual([]);
+    expect(listInputs(calls, 'DeleteRule')).toEqual([]);
   });
 });
 
@@ -123,9 +135,9 @@ describe('a listener of the standby', () => {
     },
   );
   test('does not modify a listener that cannot be read first', async () => {
-    const calls = fakeAws({ DescribeListeners: silence(), ModifyListener: {} });
+    const calls = fakeAws({ DescribeListeners: timeoutError(), ModifyListener: {} });
     await expect(client().forward('arn:l', 'arn:tg')).rejects.toMatchObject(SILENT);
-    expect(inputsOf(calls, 'ModifyListener')).toEqual([]);
+    expect(listInputs(calls, 'ModifyListener')).toEqual([]);
   });
   test('keeps a listener’s authentication actions when changing its target group', async () => {
     const DefaultActions = [
@@ -134,7 +146,7 @@ describe('a listener of the standby', () => {
     ];
     const calls = fakeAws({ DescribeListeners: { Listeners: [{ DefaultActions }] }, ModifyListener: {} });
     await client().forward('arn:l', 'arn:tg');
-    expect(inputsOf(calls, 'ModifyListener')).toEqual([
+    expect(listInputs(calls, 'ModifyListener')).toEqual([
       {
         ListenerArn: 'arn:l',
         DefaultActions: [
@@ -143,7 +155,7 @@ describe('a listener of the standby', () => {
         ],
       },
     ]);
-    expect(inputsOf(calls, 'DescribeListeners')).toEqual([{ ListenerArns: ['arn:l'] }]);
+    expect(listInputs(calls, 'DescribeListeners')).toEqual([{ ListenerArns: ['arn:l'] }]);
   });
   test.each<[string, Parameters<typeof toListenerObservation>[0], string | undefined]>([
     [
@@ -200,7 +212,7 @@ describe('a worker', () => {
   };
   const client = (side: 'home' | 'standby' = 'standby') =>
     createWorkerClient(side === 'home' ? 'us-east-1' : 'us-west-2', side, reach);
-  const observe = (worker: WorkerConfig, answer: Answer) => {
+  const observe = (worker: WorkerConfig, answer: FakeAwsAnswer) => {
     fakeAws({ DescribeRule: answer, GetEventSourceMapping: answer, GetSchedule: answer });
     return client().observe(worker);
   };
@@ -208,7 +220,9 @@ describe('a worker', () => {
   test.each([rule, queue])('reads the state of a $kind worker, defaulting to `changing`', async (worker) => {
     expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', awsState: 'DISABLED' });
     expect(await observe(worker, {})).toEqual({ state: 'changing', awsState: 'unknown' });
-    await expect(observe(worker, no('ResourceNotFoundException'))).rejects.toThrow('ResourceNotFoundException');
+    await expect(observe(worker, clientError('ResourceNotFoundException'))).rejects.toThrow(
+      'ResourceNotFoundException',
+    );
   });
   test('a schedule can be switched only when its role matches muster.yaml', async () => {
     expect(await observe(hourly, whole)).toEqual({ state: 'enabled', awsState: 'ENABLED' });
@@ -239,14 +253,14 @@ describe('a worker', () => {
       ['us-west-2', 'UpdateSchedule', { ...whole, State: 'DISABLED' }],
     ]);
   });
-  test.each<[string, Answer]>([
+  test.each<[string, FakeAwsAnswer]>([
     ['has another role', { ...whole, Target: { ...whole.Target, RoleArn: 'arn:aws:iam::1:role/other' } }],
     ['came in part', { Name: 'h2', State: 'ENABLED', Target: whole.Target }],
-    ['cannot be read', silence()],
+    ['cannot be read', timeoutError()],
   ])('does not update a schedule that %s', async (_, answer) => {
     const calls = fakeAws({ GetSchedule: answer, UpdateSchedule: {} });
     await expect(client().setEnabled(hourly, true, NOW_MS)).rejects.toThrow();
-    expect(inputsOf(calls, 'UpdateSchedule')).toEqual([]);
+    expect(listInputs(calls, 'UpdateSchedule')).toEqual([]);
   });
   test('parses a role name from its ARN, including the path', () => {
     expect(['arn:aws:iam::1:role/jobs/hourly', 'arn:aws:iam::1:user/x', '', undefined].map(parseRoleName)).toEqual([
@@ -262,7 +276,7 @@ describe('a worker', () => {
 });
 
 describe('the tasks of a service', () => {
-  const [service] = shop().services as ServiceOfKind<'ecs'>[];
+  const [service] = getShop().services as ServiceOfKind<'ecs'>[];
   const at = (seconds: number) => new Date(NOW_MS + seconds * 1000);
   const task = (taskArn: string, change: object = {}) => ({
     taskArn,
@@ -276,7 +290,7 @@ describe('the tasks of a service', () => {
     deploymentController: { type: 'ECS' },
     deployments: [{ createdAt: at(-90) }, { createdAt: at(-10) }, {}],
   };
-  const observe = async (change: Readonly<Record<string, Answer>>) => {
+  const observe = async (change: Readonly<Record<string, FakeAwsAnswer>>) => {
     const calls = fakeAws({
       DescribeServices: { services: [found] },
       ListTasks: { taskArns: [] },
@@ -310,12 +324,16 @@ describe('the tasks of a service', () => {
   test('lists tasks from every page and describes them in batches of 100', async () => {
     const arns = (from: number, count: number) => Array.from({ length: count }, (_, index) => `t${from + index}`);
     const { calls, tasks } = await observe({
-      ListTasks: inTurn({ taskArns: arns(0, 100), nextToken: 'n' }, { taskArns: arns(100, 50), nextToken: 'o' }, {}),
+      ListTasks: answerInTurn(
+        { taskArns: arns(0, 100), nextToken: 'n' },
+        { taskArns: arns(100, 50), nextToken: 'o' },
+        {},
+      ),
       DescribeTasks: ({ tasks: asked }: { tasks: string[] }) => ({ tasks: asked.map((arn) => task(arn)) }),
     });
     expect(tasks.tasks.map(({ arn }) => arn)).toEqual(arns(0, 150));
-    expect(inputsOf(calls, 'DescribeTasks').map((input) => (input['tasks'] as string[]).length)).toEqual([100, 50]);
-    expect(inputsOf(calls, 'ListTasks')[0]).toMatchObject({
+    expect(listInputs(calls, 'DescribeTasks').map((input) => (input['tasks'] as string[]).length)).toEqual([100, 50]);
+    expect(listInputs(calls, 'ListTasks')[0]).toMatchObject({
       cluster: 'shop',
       serviceName: 'web',
       desiredStatus: 'RUNNING',
@@ -328,10 +346,10 @@ describe('the tasks of a service', () => {
       tasks: [],
     });
   });
-  test.each<[string, Readonly<Record<string, Answer>>]>([
+  test.each<[string, Readonly<Record<string, FakeAwsAnswer>>]>([
     ['INACTIVE', { DescribeServices: { services: [{ ...found, status: 'INACTIVE' }] } }],
     ['shop/web', { DescribeServices: { services: [] } }],
-    ['no answer', { ListTasks: silence() }],
+    ['no answer', { ListTasks: timeoutError() }],
   ])('throws when a service’s tasks cannot be read: %s', async (why, change) => {
     await expect(observe(change)).rejects.toThrow(why);
   });

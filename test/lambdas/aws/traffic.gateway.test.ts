@@ -5,14 +5,14 @@ import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { findSideByAddresses, observeTraffic } from '../../../lambdas/aws/traffic.ts';
 import { canLocateGateway } from '../../../lambdas/features/readiness/gateway-region.ts';
 import { API_GATEWAYS } from '../../../sandbox/rehearsal/scenarios/routing.ts';
-import { HOME, STANDBY, shop } from '../../core/fixture.ts';
-import { API, withApi } from '../entrances-fixture.ts';
-import { connect, type Net, net } from '../web.ts';
+import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
+import { API, withApiEntrance } from '../entrances-fixture.ts';
+import { fakeNetwork, type Net, stubNetwork } from '../web.ts';
 
 const AT_HOME = ['ec2-192-0-2-1.compute-1.amazonaws.com'];
 const IN_STANDBY = [`ec2-192-0-2-1.${STANDBY}.compute.amazonaws.com`];
-const TRAFFIC = { ...requireZone(shop().traffic), ...API_GATEWAYS };
-const APP: ApplicationConfig = { ...shop(), traffic: TRAFFIC };
+const TRAFFIC = { ...requireZone(getShop().traffic), ...API_GATEWAYS };
+const APP: ApplicationConfig = { ...getShop(), traffic: TRAFFIC };
 const WITH_HEADER: ApplicationConfig = { ...APP, verify: { ...APP.verify, regionHeader: 'x-region' } };
 type DnsAnswer = ReturnType<Net['resolve']>;
 
@@ -20,20 +20,20 @@ type DnsAnswer = ReturnType<Net['resolve']>;
 let host = 0;
 
 function setReverseName(answer: (resolver: string) => DnsAnswer): void {
-  net.resolve = (resolver, name, type) => {
+  fakeNetwork.resolve = (resolver, name, type) => {
     if (type === 'PTR') return answer(resolver);
     const last = name.endsWith('.amazonaws.com') ? 250 : host;
     return [type === 'A' ? `192.0.2.${last}` : `2001:db8::${last}`];
   };
 }
-const listReverseQueries = (): string[] => net.looked.filter((query) => query.endsWith('PTR'));
+const listReverseQueries = (): string[] => fakeNetwork.looked.filter((query) => query.endsWith('PTR'));
 const observe = async (app = APP) => {
   const traffic = await observeTraffic(app);
   return traffic.known ? traffic.value : undefined;
 };
 
 beforeEach(() => {
-  connect();
+  stubNetwork();
   host += 1;
   setReverseName(() => IN_STANDBY);
 });
@@ -55,13 +55,13 @@ test.each<[DnsAnswer, string]>([
 });
 
 test('the region header comes first, and saves the reverse lookup', async () => {
-  net.ask = () => ({ status: 200, headers: { 'x-region': HOME } });
+  fakeNetwork.ask = () => ({ status: 200, headers: { 'x-region': HOME } });
   expect([(await observe(WITH_HEADER))?.answer, listReverseQueries()]).toEqual(['home', []]);
 });
 
 test('a reverse name never vouches for a load balancer', async () => {
-  expect([(await observe(shop()))?.answer, listReverseQueries()]).toEqual(['neither', []]);
-  const traffic = { ...TRAFFIC, standby: requireZone(shop().traffic).standby };
+  expect([(await observe(getShop()))?.answer, listReverseQueries()]).toEqual(['neither', []]);
+  const traffic = { ...TRAFFIC, standby: requireZone(getShop().traffic).standby };
   expect(await observe({ ...APP, traffic })).toMatchObject({ answer: 'neither' });
 });
 
@@ -73,7 +73,7 @@ test('a gateway’s unmatched IPv6 addresses are left out', async () =>
 
 test('a further entrance is located by its reverse name', async () => {
   setReverseName(() => AT_HOME);
-  expect((await observe(withApi(shop(), API_GATEWAYS)))?.entrances?.namesAtHome).toEqual([API]);
+  expect((await observe(withApiEntrance(getShop(), API_GATEWAYS)))?.entrances?.namesAtHome).toEqual([API]);
 });
 
 test('100 applications at one address cost one reverse query, also in later observations', async () => {
@@ -99,6 +99,6 @@ test.each<[string, ApplicationConfig, DnsAnswer, ReturnType<Net['ask']>, boolean
   ['is down', APP, undefined, new Error('ECONNRESET'), undefined],
 ])('readiness tests a gateway that %s', async (_, app, name, reply, canLocate) => {
   setReverseName(() => name);
-  net.ask = () => reply;
+  fakeNetwork.ask = () => reply;
   expect(await canLocateGateway(app, 'standby')).toBe(canLocate);
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { type Answer, fails, fakeAws, no, silence } from '../aws.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, serverError, timeoutError } from '../aws.ts';
 
 const ACCOUNT = { id: '222233334444', externalId: 'secret-id' };
 const CALLER = { functionName: 'muster-step-verify', region: 'us-west-2', partition: 'aws' };
@@ -32,7 +32,7 @@ afterEach(() => {
 });
 
 const gives =
-  (key: string, minutes = 60): Answer =>
+  (key: string, minutes = 60): FakeAwsAnswer =>
   () => ({
     Credentials: {
       AccessKeyId: key,
@@ -103,7 +103,7 @@ describe('cross-account credentials', () => {
     const { ask, refused } = await fresh();
     await ask();
     pass(55);
-    const calls = fakeAws({ AssumeRole: no('AccessDenied') });
+    const calls = fakeAws({ AssumeRole: clientError('AccessDenied') });
     expect(await ask()).toBe('one');
     await settled();
     expect(refused()).toBeUndefined();
@@ -116,7 +116,7 @@ describe('cross-account credentials', () => {
   });
 
   test('an account is reported as inaccessible until STS stops denying AssumeRole', async () => {
-    fakeAws({ AssumeRole: no('AccessDenied') });
+    fakeAws({ AssumeRole: clientError('AccessDenied') });
     const { ask, refused, refusedAccess } = await fresh();
     expect(await ask()).toMatch(/^NoAccess: .*222233334444/);
     expect(refused()).toEqual(expect.any(String));
@@ -126,7 +126,7 @@ describe('cross-account credentials', () => {
     fakeAws({ AssumeRole: gives('one') });
     expect([await ask(), refused()]).toEqual(['one', undefined]);
   });
-  test.each([silence(), fails(), no('RegionDisabledException')])(
+  test.each([timeoutError(), serverError(), clientError('RegionDisabledException')])(
     'an unavailable STS (%s) is not reported as denied access',
     async (error) => {
       fakeAws({ AssumeRole: error });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { toCallFailure, tryCall } from '../../../lambdas/base/errors.ts';
-import { fails, no, silence } from '../aws.ts';
+import { clientError, serverError, timeoutError } from '../aws.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -11,7 +11,7 @@ afterEach(() => {
 
 test('a timeout error says how long Muster waited', async () => {
   const late = new Promise<never>((_, reject) => {
-    setTimeout(() => reject(silence('Request did not complete within 1200 ms')), 1_200);
+    setTimeout(() => reject(timeoutError('Request did not complete within 1200 ms')), 1_200);
   });
   const asked = tryCall(late);
   await vi.advanceTimersByTimeAsync(1_200);
@@ -26,8 +26,8 @@ test.each([
     'failing',
     'ECS service a/b is missing',
   ],
-  ['a failure of the service', fails('Down'), 'failing', 'Down: AWS says Down'],
-  ['a refusal', no('AccessDenied'), 'refused', 'AccessDenied: AWS says AccessDenied'],
+  ['a failure of the service', serverError('Down'), 'failing', 'Down: AWS says Down'],
+  ['a refusal', clientError('AccessDenied'), 'refused', 'AccessDenied: AWS says AccessDenied'],
 ])('a failed call is classified by kind and text: %s', (_, error, kind, text) => {
   expect(toCallFailure(error)).toMatchObject({ kind, text });
 });

@@ -1,7 +1,7 @@
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Environment } from '../../../lambdas/base/environment.ts';
-import { config } from '../../core/fixture.ts';
+import { buildTestConfig } from '../../core/fixture.ts';
 
 const environment = { region: 'us-west-2', secretIds: { signing: 's', botToken: 'b', selfTest: 't' } } as Environment;
 
@@ -69,7 +69,7 @@ test('the Slack client reloads a revoked bot token immediately and then every 15
     ),
   );
   answer = vi.fn(async () => ({ SecretString: 'xoxb-old' }));
-  const slack = await (await import('../../../lambdas/slack/connect.ts')).connectSlack(environment, config());
+  const slack = await (await import('../../../lambdas/slack/connect.ts')).connectSlack(environment, buildTestConfig());
   const post = async (): Promise<boolean> => (await slack.postEphemeral('C1', 'U1', 'text')).ok;
   expect([await post(), await post(), await post()]).toEqual([false, false, false]);
   expect(answer).toHaveBeenCalledTimes(2);

@@ -12,16 +12,16 @@ import { sendWriteRequest } from '../../../lambdas/aws/write-request.ts';
 import { toCallFailure } from '../../../lambdas/base/errors.ts';
 import { HealthObserver } from '../../../lambdas/plan/health-observer.ts';
 import { sampleHealth } from '../../../lambdas/plan/health-requests.ts';
-import { shop } from '../../core/fixture.ts';
-import { connect, net } from '../web.ts';
+import { getShop } from '../../core/fixture.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
 
-const app = shop();
+const app = getShop();
 const TEN_CHECKS = { timeout_ms: 3_000, checkCount: 10 };
 const createError = (code: string) => Object.assign(new Error(code), { code });
 
 beforeEach(() => {
-  connect();
-  net.resolve = () => ['192.0.2.1'];
+  stubNetwork();
+  fakeNetwork.resolve = () => ['192.0.2.1'];
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -30,16 +30,16 @@ afterEach(() => {
 
 test('600 silent addresses and 100 test writes each get a request, with at most 450 open at once', async () => {
   vi.useFakeTimers();
-  net.ask = () => 'silence';
+  fakeNetwork.ask = () => 'silence';
   const samples = Promise.all(Array.from({ length: 600 }, () => sampleHealth(app, 'home', TEN_CHECKS)));
   const writes = Promise.all(Array.from({ length: 100 }, () => sendWriteRequest(app, 3_000)));
   await vi.advanceTimersByTimeAsync(1);
-  const openCount = net.sent.length;
+  const openCount = fakeNetwork.sent.length;
   await vi.runAllTimersAsync();
   expect(openCount).toBe(450);
   expect((await samples).every(({ replies }) => replies.length > 0)).toBe(true);
   expect((await writes).every(({ isSent }) => isSent)).toBe(true);
-  expect(net.sent.length).toBeLessThan(700 + 450);
+  expect(fakeNetwork.sent.length).toBeLessThan(700 + 450);
 });
 
 test('hanging DNS queries take at most 150 sockets, and a query that waits for one is still answered', async () => {
@@ -68,20 +68,20 @@ describe('when Muster runs out of a resource', () => {
   test.each(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EADDRNOTAVAIL'])(
     '%s leaves health and writes unknown',
     async (code) => {
-      net.ask = () => createError(code);
+      fakeNetwork.ask = () => createError(code);
       expect((await sampleHealth(app, 'standby', TEN_CHECKS)).health).toMatchObject({ code: NO_RESOURCES_CODE });
       expect(await sendWriteRequest(app, 3_000)).toEqual({ isSent: false, why: expect.stringContaining(code) });
     },
   );
 
   test('only the checks that were sent count', async () => {
-    net.ask = () => (net.sent.length > 2 ? createError('EMFILE') : { status: 200 });
+    fakeNetwork.ask = () => (fakeNetwork.sent.length > 2 ? createError('EMFILE') : { status: 200 });
     const { health } = await sampleHealth(app, 'standby', TEN_CHECKS);
     expect(health).toMatchObject({ value: { result: 'ok', checks: { ok: 2, of: 2 } } });
   });
 
   test('the resolvers are not blamed', async () => {
-    net.resolve = () => createError('ECONNREFUSED');
+    fakeNetwork.resolve = () => createError('ECONNREFUSED');
     vi.spyOn(fs, 'openSync').mockImplementation(() => {
       throw createError('EMFILE');
     });
@@ -89,7 +89,7 @@ describe('when Muster runs out of a resource', () => {
   });
 
   test('home is not lost, even if its APIs are silent', async () => {
-    net.ask = () => createError('EMFILE');
+    fakeNetwork.ask = () => createError('EMFILE');
     const probe = await new HealthObserver(app, TEN_CHECKS).probeHome();
     expect(evaluateHomeProbes([probe, { part: 'controlPlane', what: 'RDS', result: 'silent', detail: '' }])).toBe(
       'impaired',
@@ -97,7 +97,7 @@ describe('when Muster runs out of a resource', () => {
   });
 
   test('an armed promote does not take home for silent', async () => {
-    net.ask = () => createError('EMFILE');
+    fakeNetwork.ask = () => createError('EMFILE');
     expect(await new HealthObserver(app, TEN_CHECKS).hasAnswered('home')).toBeUndefined();
   });
 
@@ -107,7 +107,7 @@ describe('when Muster runs out of a resource', () => {
       ...app.traffic,
       entrances: [{ record: 'api.example.com', names: [], ipv6: false, home, standby }],
     } as typeof app.traffic;
-    net.ask = ({ servername }) => createError(servername.startsWith('api.') ? 'EMFILE' : 'ECONNRESET');
+    fakeNetwork.ask = ({ servername }) => createError(servername.startsWith('api.') ? 'EMFILE' : 'ECONNRESET');
     const probe = await new HealthObserver({ ...app, traffic }, TEN_CHECKS).probeHome();
     expect(probe).toMatchObject({ result: 'untold', isUnsent: true });
   });

@@ -5,7 +5,7 @@ import { runReadinessChecks } from '../../../core/features/readiness/ready.ts';
 import { createCachedReader, RateLimiter } from '../../../lambdas/checks/cached-reader.ts';
 import { Rates } from '../../../simulator/aws/rates.ts';
 import type { Clock } from '../../../simulator/clock.ts';
-import { HEALTHY } from '../../core/features/readiness/healthy.ts';
+import { HEALTHY_ANSWERS } from '../../core/features/readiness/healthy.ts';
 import { NOW, ready } from '../../core/features/readiness/world.ts';
 
 beforeEach(() => {
@@ -29,7 +29,7 @@ const numbered = <T>(value: T, n: number): T =>
 
 /** What names further things is each application's own; all else is as it should be. */
 function answerOf(question: ReadRequest<unknown>): object {
-  const found = HEALTHY[question.action] ?? {};
+  const found = HEALTHY_ANSWERS[question.action] ?? {};
   const answer = typeof found === 'function' ? found(question) : found;
   const n = Number(/shop(\d+)/.exec(JSON.stringify(question.input))?.[1] ?? 0);
   const own = (text: string): string =>

@@ -3,12 +3,12 @@ import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { createCapacityClient } from '../../../lambdas/compute/capacity.ts';
-import { shop } from '../../core/fixture.ts';
+import { getShop } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const [web] = shop().services;
+const [web] = getShop().services;
 const numbers = { min: 1, desired: 2, max: 4 };
 const fleet: ServiceConfig = {
   kind: 'ec2',

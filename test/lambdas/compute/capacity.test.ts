@@ -4,12 +4,12 @@ import { AUTO_SCALING_PROCESSES } from '../../../core/compute/ec2/scaling.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { createCapacityClient } from '../../../lambdas/compute/capacity.ts';
-import { shop } from '../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../aws.ts';
+import { getShop } from '../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, serverError, timeoutError } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const [web, orders] = shop().services;
+const [web, orders] = getShop().services;
 const numbers = { min: 1, desired: 2, max: 4 };
 const fleet: ServiceConfig = {
   kind: 'ec2',
@@ -27,13 +27,13 @@ const health = (...states: (string | undefined)[]) => ({
 });
 
 /** Returns the observation of the service `web` with these answers of AWS, or the error. */
-async function seen(change: Readonly<Record<string, Answer>> = {}, service: ServiceConfig | undefined = web) {
+async function seen(change: Readonly<Record<string, FakeAwsAnswer>> = {}, service: ServiceConfig | undefined = web) {
   answer(change);
   if (service === undefined) throw new Error('the example has two services');
   return client().observe(service);
 }
 
-function answer(change: Readonly<Record<string, Answer>> = {}): void {
+function answer(change: Readonly<Record<string, FakeAwsAnswer>> = {}): void {
   fakeAws({
     DescribeServices: { services: [active] },
     DescribeScalableTargets: { ScalableTargets: [scalable] },
@@ -57,7 +57,7 @@ describe('an ECS service', () => {
     });
   });
 
-  test.each<[string, Readonly<Record<string, Answer>>, object]>([
+  test.each<[string, Readonly<Record<string, FakeAwsAnswer>>, object]>([
     [
       'a target that is not healthy is not counted',
       {
@@ -103,10 +103,10 @@ describe('an ECS service', () => {
   });
 
   test('does not read target health for a service without a target group', async () => {
-    expect((await seen({ DescribeTargetHealth: silence() }, orders)).healthy).toBeUndefined();
+    expect((await seen({ DescribeTargetHealth: timeoutError() }, orders)).healthy).toBeUndefined();
   });
 
-  test.each<[string, Readonly<Record<string, Answer>>, RegExp]>([
+  test.each<[string, Readonly<Record<string, FakeAwsAnswer>>, RegExp]>([
     [
       'that is being deleted',
       { DescribeServices: { services: [{ ...active, status: 'DRAINING' }] } },
@@ -114,8 +114,12 @@ describe('an ECS service', () => {
     ],
     ['that is gone', { DescribeServices: { services: [{ ...active, status: 'INACTIVE' }] } }, /INACTIVE/],
     ['that was never there', { DescribeServices: { services: [], failures: [{ reason: 'MISSING' }] } }, /shop\/web/],
-    ['whose scaling does not answer', { DescribeScalableTargets: fails() }, /InternalFailure/],
-    ['whose targets cannot be seen', { DescribeTargetHealth: no('TargetGroupNotFound') }, /TargetGroupNotFound/],
+    ['whose scaling does not answer', { DescribeScalableTargets: serverError() }, /InternalFailure/],
+    [
+      'whose targets cannot be seen',
+      { DescribeTargetHealth: clientError('TargetGroupNotFound') },
+      /TargetGroupNotFound/,
+    ],
   ])('throws for an ECS service %s', async (_, answers, why) => {
     await expect(seen(answers)).rejects.toThrow(why);
   });
@@ -128,9 +132,9 @@ describe('an ECS service', () => {
     });
     if (web === undefined) throw new Error('the example has two services');
     await createCapacityClient('us-east-1', 'home', getClientOptions({}, STANDARD_RETRY)).observe(web);
-    expect(inputsOf(calls, 'DescribeServices')).toEqual([{ cluster: 'shop', services: ['web'] }]);
-    expect(inputsOf(calls, 'DescribeTargetHealth')[0]?.['TargetGroupArn']).toMatch(/us-east-1/);
-    expect(inputsOf(calls, 'DescribeScalableTargets')).toEqual([
+    expect(listInputs(calls, 'DescribeServices')).toEqual([{ cluster: 'shop', services: ['web'] }]);
+    expect(listInputs(calls, 'DescribeTargetHealth')[0]?.['TargetGroupArn']).toMatch(/us-east-1/);
+    expect(listInputs(calls, 'DescribeScalableTargets')).toEqual([
       { ServiceNamespace: 'ecs', ResourceIds: ['service/shop/web'], ScalableDimension: 'ecs:service:DesiredCount' },
     ]);
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set(['us-east-1']));
@@ -138,19 +142,19 @@ describe('an ECS service', () => {
 });
 
 describe('observeRemaining', () => {
-  const left = (change: Readonly<Record<string, Answer>>) => {
+  const left = (change: Readonly<Record<string, FakeAwsAnswer>>) => {
     const calls = fakeAws({ DescribeServices: { services: [active] }, DescribeScalableTargets: {}, ...change });
     if (web === undefined) throw new Error('the example has two services');
     return { calls, seen: client().observeRemaining(web) };
   };
   test('reads the old region’s task counts when Application Auto Scaling fails', async () => {
-    const { calls, seen } = left({ DescribeScalableTargets: fails() });
+    const { calls, seen } = left({ DescribeScalableTargets: serverError() });
     expect(await seen).toMatchObject({ desired: 6, running: 5, min: undefined, healthy: undefined });
     expect((await seen).unreadParts?.bounds).toBeDefined();
-    expect(inputsOf(calls, 'DescribeTargetHealth')).toEqual([]);
+    expect(listInputs(calls, 'DescribeTargetHealth')).toEqual([]);
   });
   test('throws when ECS fails in the old region', async () => {
-    await expect(left({ DescribeServices: fails() }).seen).rejects.toThrow();
+    await expect(left({ DescribeServices: serverError() }).seen).rejects.toThrow();
   });
   test('recognises an ECS service with the DAEMON scheduling strategy', async () => {
     const daemon = { DescribeServices: { services: [{ ...active, schedulingStrategy: 'DAEMON' }] } };
@@ -215,11 +219,11 @@ describe('an Auto Scaling group', () => {
 });
 
 describe('observeCount', () => {
-  const count = (service: ServiceConfig | undefined, answers: Readonly<Record<string, Answer>>) => {
+  const count = (service: ServiceConfig | undefined, answers: Readonly<Record<string, FakeAwsAnswer>>) => {
     answer(answers);
     return client().observeCount(service as ServiceConfig);
   };
-  test.each([silence(), fails(), no('AccessDeniedException')])(
+  test.each([timeoutError(), serverError(), clientError('AccessDeniedException')])(
     'returns task counts when the scaling bounds cannot be read (%s)',
     async (error) => {
       expect(await count(web, { DescribeScalableTargets: error })).toMatchObject({
@@ -232,17 +236,17 @@ describe('observeCount', () => {
   );
   test('returns ECS and EC2 counts when target health cannot be read', async () => {
     const unreadParts = { health: expect.any(String) };
-    const answers = { DescribeTargetHealth: silence() };
+    const answers = { DescribeTargetHealth: timeoutError() };
     expect(await count(web, answers)).toMatchObject({ desired: 6, min: 4, healthy: undefined, unreadParts });
     expect(await count(fleet, answers)).toMatchObject({ desired: 2, min: 1, healthy: undefined, unreadParts });
   });
   test('throws when an API that the observation requires does not answer', async () => {
-    await expect(count(web, { DescribeServices: silence() })).rejects.toThrow();
-    await expect(seen({ DescribeScalableTargets: silence() })).rejects.toThrow();
-    await expect(seen({ DescribeTargetHealth: silence() })).rejects.toThrow();
+    await expect(count(web, { DescribeServices: timeoutError() })).rejects.toThrow();
+    await expect(seen({ DescribeScalableTargets: timeoutError() })).rejects.toThrow();
+    await expect(seen({ DescribeTargetHealth: timeoutError() })).rejects.toThrow();
   });
   test('reads the scaling bounds again after an earlier read failed', async () => {
-    const last = await count(web, { DescribeScalableTargets: silence() });
+    const last = await count(web, { DescribeScalableTargets: timeoutError() });
     answer();
     expect(await client().observeCount(web as ServiceConfig, last)).toMatchObject({ min: 4, max: 24, suspended: [] });
     expect(await client().observeCount(web as ServiceConfig, last)).not.toHaveProperty('untold');
@@ -253,7 +257,7 @@ describe('capacity updates', () => {
   const set = async (
     service: ServiceConfig | undefined,
     capacity: Parameters<ReturnType<typeof client>['set']>[1],
-    answers: Readonly<Record<string, Answer>> = {},
+    answers: Readonly<Record<string, FakeAwsAnswer>> = {},
   ) => {
     const done: string[] = [];
     /** An answer that takes its time: whatever does not wait for it comes first. */
@@ -300,13 +304,13 @@ describe('capacity updates', () => {
     ]);
   });
   test.each([
-    [0, no('ValidationException')],
-    [0, silence()],
-    [6, no('ValidationException')],
-    [6, silence()],
+    [0, clientError('ValidationException')],
+    [0, timeoutError()],
+    [6, clientError('ValidationException')],
+    [6, timeoutError()],
   ])('still sets the desired count to %i when setting the bounds fails (%s)', async (desired, error) => {
     const { calls, result } = await set(web, { min: 0, desired, max: 24 }, { RegisterScalableTarget: error });
-    expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ desiredCount: desired }]);
+    expect(listInputs(calls, 'UpdateService')).toMatchObject([{ desiredCount: desired }]);
     expect(result).toBe(error.name);
   });
   test('omits SuspendedState when no suspension is specified', async () => {

@@ -18,12 +18,12 @@ import { withReplica } from '../../../sandbox/world/databases.ts';
 import { createEndpoint } from '../../../simulator/aws/endpoint.ts';
 import { openPort, type Port } from '../../../simulator/aws/port.ts';
 import { ACCOUNT, createWorld, HOME, MINUTE, STANDBY } from '../../../simulator/aws/test/compute/world.ts';
-import { shop, topology } from '../../core/fixture.ts';
-import { seenForHome } from '../../core/way-home.ts';
+import { buildTopology, getShop } from '../../core/fixture.ts';
+import { buildFailbackTopology } from '../../core/way-home.ts';
 
 let world = createWorld();
 const OWN = getClientOptions({}, STANDARD_RETRY);
-const SHOP = { ...shop(), home: HOME, standby: STANDBY };
+const SHOP = { ...getShop(), home: HOME, standby: STANDBY };
 let port: Port;
 let endpoint: ReturnType<typeof createEndpoint>;
 
@@ -141,14 +141,14 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixt
   const app: ApplicationConfig = { ...SHOP, database: fixture.database };
   const observe = (one = app) => getDatabaseClient(one).observe(OWN, { now_ms: world.clock.now_ms() });
   const planAway = async (verdict: HomeVerdict, choice: MethodChoice = 'proposed') =>
-    planPromote('shop', app, topology(verdict, { database: await observe(), isReplanning: true }), choice);
+    planPromote('shop', app, buildTopology(verdict, { database: await observe(), isReplanning: true }), choice);
 
   /** `side` is where the ledger says that Muster last moved the writer. */
   async function planHome(side: 'home' | 'standby' = 'standby'): Promise<Plan> {
     const lastWriter = { side, at: new Date(world.clock.now_ms()).toISOString() };
     const [database, homeDatabase] = await Promise.all([observe(), observe(orientAppForMove(app, { from: STANDBY }))]);
     return planOf(
-      planFailback('shop', app, seenForHome({ database, lastWriter, ...(homeDatabase && { homeDatabase }) })),
+      planFailback('shop', app, buildFailbackTopology({ database, lastWriter, ...(homeDatabase && { homeDatabase }) })),
     );
   }
 

@@ -4,8 +4,8 @@ import { SUCCESSOR_TAG } from '../../../core/data/newest-data.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { getDatabaseClient } from '../../../lambdas/data/kinds.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
-import { HOME, STANDBY, shop } from '../../core/fixture.ts';
-import { fakeAws, inTurn, no, silence } from '../aws.ts';
+import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
+import { answerInTurn, clientError, fakeAws, timeoutError } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -31,7 +31,7 @@ const toReplica = (DBInstanceStatus: string) => ({
 
 /** Returns whether the old writer has the tag after a call that fails. `statuses` are the replica's, in turn. */
 async function isTaggedAfter(error: Error, statuses: readonly string[], wasTagged = false): Promise<boolean> {
-  const describeReplica = inTurn(...statuses.map(toReplica));
+  const describeReplica = answerInTurn(...statuses.map(toReplica));
   const writer = { DBInstanceArn: STANDBY_ARN, TagList: wasTagged ? [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] : [] };
   const calls = fakeAws({
     DescribeDBInstances: (_, { region }) => ({ DBInstances: [region === HOME ? describeReplica() : writer] }),
@@ -39,25 +39,25 @@ async function isTaggedAfter(error: Error, statuses: readonly string[], wasTagge
     RemoveTagsFromResource: {},
     PromoteReadReplica: error,
   });
-  const client = getDatabaseClient(withReplica(shop()));
+  const client = getDatabaseClient(withReplica(getShop()));
   await expect(client.promote(FAILBACK, { ...STANDARD_RETRY, account: undefined })).rejects.toBe(error);
   const last = calls.findLast(({ region, input }) => region === STANDBY && input['ResourceName'] === STANDBY_ARN);
   return last === undefined ? wasTagged : last.name === 'AddTagsToResource';
 }
 
 test.each([
-  ['AWS denies the call', no('AccessDenied'), ['available'], false],
-  ['a backup began just before the call', no(BUSY), ['available', 'backing-up'], false],
-  ['an earlier call left it, and a backup runs', no(BUSY), ['backing-up'], true],
+  ['AWS denies the call', clientError('AccessDenied'), ['available'], false],
+  ['a backup began just before the call', clientError(BUSY), ['available', 'backing-up'], false],
+  ['an earlier call left it, and a backup runs', clientError(BUSY), ['backing-up'], true],
 ])('the stale tag is removed from the writer if %s', async (_, error, statuses, wasTagged) => {
   expect(await isTaggedAfter(error, statuses, wasTagged)).toBe(false);
 });
 
 test.each([
-  ['the answer is lost', silence(), ['available']],
-  ['only a second attempt is refused', no('AccessDenied', 2), ['available']],
-  ['another call has begun the promotion', no(BUSY), ['available', 'modifying']],
-  ['RDS does not show yet why it is busy', no(BUSY), ['available']],
+  ['the answer is lost', timeoutError(), ['available']],
+  ['only a second attempt is refused', clientError('AccessDenied', 2), ['available']],
+  ['another call has begun the promotion', clientError(BUSY), ['available', 'modifying']],
+  ['RDS does not show yet why it is busy', clientError(BUSY), ['available']],
 ])('the writer keeps the stale tag if %s', async (_, error, statuses) => {
   expect(await isTaggedAfter(error, statuses)).toBe(true);
 });

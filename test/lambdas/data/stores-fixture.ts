@@ -2,10 +2,10 @@ import type { GetMetricDataInput } from '@aws-sdk/client-cloudwatch';
 import { vi } from 'vitest';
 import type { MetricPoint } from '../../../core/aws/stores.ts';
 import { wholeRule } from '../../core/data/buckets.ts';
-import { HOME, later, STANDBY } from '../../core/fixture.ts';
-import type { Answer, Call } from '../aws.ts';
+import { HOME, STANDBY, timeAt } from '../../core/fixture.ts';
+import type { FakeAwsAnswer, FakeAwsCall } from '../aws.ts';
 
-export const NOW_MS = Date.parse(later(330));
+export const NOW_MS = Date.parse(timeAt(330));
 export const ACCOUNT = '111122223333';
 export const MACHINES = `arn:aws:states:${STANDBY}:${ACCOUNT}:stateMachine:muster`;
 export const FILES = { kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' } as const;
@@ -27,7 +27,7 @@ const SEARCH =
 /** Answers GetMetricData with the data points that are in the window of the call. */
 const publish =
   (published: Published) =>
-  ({ MetricDataQueries = [], StartTime, EndTime }: GetMetricDataInput, { region }: Call) => ({
+  ({ MetricDataQueries = [], StartTime, EndTime }: GetMetricDataInput, { region }: FakeAwsCall) => ({
     MetricDataResults: MetricDataQueries.flatMap(({ Id, Expression = '', MetricStat }) => {
       const [, name, source, destination, statistic] = SEARCH.exec(Expression) ?? [];
       const { MetricName, Dimensions = [] } = MetricStat?.Metric ?? {};
@@ -47,7 +47,7 @@ const publish =
   });
 
 /** `FILES` and `CARTS`, copied both ways, with these metrics. */
-export const storeAnswers = (published: Published = {}): Record<string, Answer> => ({
+export const storeAnswers = (published: Published = {}): Record<string, FakeAwsAnswer> => ({
   GetMetricData: publish(published),
   GetBucketReplication: ({ Bucket }: { Bucket: string }) => ({
     ReplicationConfiguration: {
@@ -57,7 +57,7 @@ export const storeAnswers = (published: Published = {}): Record<string, Answer> 
   }),
   GetBucketEncryption: {},
   ListJobs: {},
-  DescribeTable: (_: unknown, { region }: Call) => ({
+  DescribeTable: (_: unknown, { region }: FakeAwsCall) => ({
     Table: {
       TableStatus: 'ACTIVE',
       Replicas: [{ RegionName: region === HOME ? STANDBY : HOME, ReplicaStatus: 'ACTIVE' }],

@@ -6,8 +6,8 @@ import { groupMetricsByRule, readBucketKmsKeyArn } from '../../../lambdas/data/s
 import { countFailedCopies, createFailedCopiesSelector } from '../../../lambdas/data/s3-bucket/failed-copies.ts';
 import { observeStores } from '../../../lambdas/data/stores.ts';
 import { at, failed, wholeRule } from '../../core/data/buckets.ts';
-import { HOME, STANDBY, shop } from '../../core/fixture.ts';
-import { type Answer, fakeAws, inTurn, namesOf, no, silence } from '../aws.ts';
+import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
+import { answerInTurn, clientError, type FakeAwsAnswer, fakeAws, listCallNames, timeoutError } from '../aws.ts';
 import {
   ACCOUNT,
   CARTS,
@@ -26,7 +26,7 @@ beforeEach(stubEnvironment);
 afterEach(restoreAll);
 
 const DAY_S = 86_400;
-const app = shop();
+const app = getShop();
 const clientOptions = { ...STANDARD_RETRY, account: undefined };
 const AWAY = { from: HOME, to: STANDBY };
 const FAILURES = `${HOME} OperationsFailedReplication Sum files-use1 files-usw2`;
@@ -39,7 +39,7 @@ const observe = (stores: readonly StoreConfig[], direction = AWAY, failedCopiesS
   });
 async function observeOne(
   store: StoreConfig,
-  answers: Record<string, Answer>,
+  answers: Record<string, FakeAwsAnswer>,
   published: Published = {},
   since_ms?: number,
 ) {
@@ -112,7 +112,7 @@ test('a data store that times out is reported as unknown without affecting the o
 });
 
 test('metrics are unknown rather than empty when CloudWatch denies access', async () => {
-  const answers = { GetMetricData: no('AccessDenied') };
+  const answers = { GetMetricData: clientError('AccessDenied') };
   expect(await observeOne(CARTS, answers)).toMatchObject({ description: { known: true }, metrics: { known: false } });
   expect(await observeOne(FILES, answers)).toMatchObject({ metrics: { known: false }, failedCopies: { known: false } });
 });
@@ -131,26 +131,26 @@ test.each([
 });
 
 describe('the observation of a bucket', () => {
-  test.each<[string, Record<string, Answer>, object]>([
+  test.each<[string, Record<string, FakeAwsAnswer>, object]>([
     [
       'without replication has no rules',
-      { GetBucketReplication: no('ReplicationConfigurationNotFoundError') },
+      { GetBucketReplication: clientError('ReplicationConfigurationNotFoundError') },
       { rules: known([]) },
     ],
     [
       'whose rules are denied has unknown ones',
-      { GetBucketReplication: no('AccessDenied') },
+      { GetBucketReplication: clientError('AccessDenied') },
       { rules: { known: false } },
     ],
-    ['in a silent region has unknown rules', { GetBucketReplication: silence() }, { rules: { known: false } }],
+    ['in a silent region has unknown rules', { GetBucketReplication: timeoutError() }, { rules: { known: false } }],
     [
       'without encryption uses no KMS',
-      { GetBucketEncryption: no('ServerSideEncryptionConfigurationNotFoundError') },
+      { GetBucketEncryption: clientError('ServerSideEncryptionConfigurationNotFoundError') },
       { usesKms: known(false) },
     ],
     [
       'whose encryption is denied may use KMS',
-      { GetBucketEncryption: no('AccessDenied') },
+      { GetBucketEncryption: clientError('AccessDenied') },
       { usesKms: { known: false } },
     ],
     ['with S3’s keys uses no KMS', encryptedWith({ SSEAlgorithm: 'AES256' }), { usesKms: known(false) }],
@@ -197,13 +197,13 @@ describe('S3 replication failures', () => {
     expect(await observeOne(FILES, {}, published, since_ms)).toMatchObject({ failedCopies: failed(count) });
   });
 
-  test.each<[string, Record<string, Answer>, object]>([
+  test.each<[string, Record<string, FakeAwsAnswer>, object]>([
     ['count from the minute after a job began', jobs(620), failed(1, true)],
     ['count from the minute at which a job began', jobs(630), failed(3, true)],
     ['are gone after a newer job', jobs(300), failed(0, true)],
     ['stay after the job of another bucket', jobs(300, FILES.standby), failed(15)],
     ['stay after a job from before the window', jobs(15 * DAY_S), failed(15)],
-    ['stay if S3 does not list its jobs', { ListJobs: no('AccessDenied') }, failed(15)],
+    ['stay if S3 does not list its jobs', { ListJobs: clientError('AccessDenied') }, failed(15)],
   ])('S3 replication failures %s', async (_, answers, failedCopies) => {
     expect(await observeOne(FILES, answers, published)).toMatchObject({ failedCopies });
   });
@@ -225,9 +225,12 @@ describe('S3 replication failures', () => {
     expect(await count(0, { hadFailedCopies: true })).toEqual(failed(0, true));
   });
   test('failures since a batch job are unknown when CloudWatch times out, unless the job just started', async () => {
-    const calls = fakeAws({ ListJobs: inTurn(jobs(10).ListJobs, jobs(300).ListJobs), GetMetricData: silence() });
+    const calls = fakeAws({
+      ListJobs: answerInTurn(jobs(10).ListJobs, jobs(300).ListJobs),
+      GetMetricData: timeoutError(),
+    });
     expect(await count(3)).toEqual(failed(0, true));
-    expect(namesOf(calls)).toEqual([`${HOME} ListJobs`]);
+    expect(listCallNames(calls)).toEqual([`${HOME} ListJobs`]);
     expect(await count(3)).toMatchObject({ known: false });
   });
 });

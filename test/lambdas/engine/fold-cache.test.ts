@@ -5,34 +5,34 @@ import type { LedgerEvent, NewEvent } from '../../../core/engine/ledger/ledger.t
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { foldUnlessUnchanged } from '../../../lambdas/engine/fold-cache.ts';
 import { FAILOVER } from '../../core/acts.ts';
-import { ID, later, opening, planned, vote } from '../../core/fixture.ts';
+import { buildPlanAndFacts, castVote, listRequestEvents, OPERATION_ID, timeAt } from '../../core/fixture.ts';
 
-const { plan, facts } = planned();
+const { plan, facts } = buildPlanAndFacts();
 const names = createStreamNames('us-west-2');
 const store = (stream: Stream, event: NewEvent): LedgerEvent =>
-  createNextEvent(stream, undefined, event, 'id', later(1));
-const events = opening(plan, facts).map(({ event }) => store(names.op(ID), event));
-const approval = store(names.vote(ID), vote('bo', 'approve', 59, plan).event);
-const noReturn = store(names.abort(ID), {
+  createNextEvent(stream, undefined, event, 'id', timeAt(1));
+const events = listRequestEvents(plan, facts).map(({ event }) => store(names.op(OPERATION_ID), event));
+const approval = store(names.vote(OPERATION_ID), castVote('bo', 'approve', 59, plan).event);
+const noReturn = store(names.abort(OPERATION_ID), {
   type: 'no-return',
   by: 'step:promote-database',
   data: { step: 'promote-database', act: FAILOVER, how: 'called' },
 });
 
 test('an operation’s state is reused when its events have not changed', () => {
-  const first = foldUnlessUnchanged(ID, events, [], []);
-  expect(first).toMatchObject({ id: ID });
-  expect(foldUnlessUnchanged(ID, [...events], [], [])).toBe(first);
+  const first = foldUnlessUnchanged(OPERATION_ID, events, [], []);
+  expect(first).toMatchObject({ id: OPERATION_ID });
+  expect(foldUnlessUnchanged(OPERATION_ID, [...events], [], [])).toBe(first);
 });
 
 test.each<[string, LedgerEvent[], LedgerEvent[], LedgerEvent[]]>([
   ['fewer events', events.slice(0, -1), [], []],
-  ['as many other events', events.map((event, index) => (index === 0 ? event : { ...event, at: later(9) })), [], []],
+  ['as many other events', events.map((event, index) => (index === 0 ? event : { ...event, at: timeAt(9) })), [], []],
   ['a new vote', events, [approval], []],
   ['a new point of no return', events, [], [noReturn]],
 ])('an operation’s state is recomputed after a read with %s', (_, ...streams) => {
-  const before = foldUnlessUnchanged(ID, events, [], []);
-  const after = foldUnlessUnchanged(ID, ...streams);
+  const before = foldUnlessUnchanged(OPERATION_ID, events, [], []);
+  const after = foldUnlessUnchanged(OPERATION_ID, ...streams);
   expect(after).not.toEqual(before);
-  expect(after).toEqual(foldOperation(ID, ...streams));
+  expect(after).toEqual(foldOperation(OPERATION_ID, ...streams));
 });

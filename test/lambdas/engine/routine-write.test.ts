@@ -9,8 +9,8 @@ import { extractResponseFacts } from '../../../lambdas/aws/response-facts.ts';
 import { sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import { sleep } from '../../../lambdas/base/wait-budget.ts';
 import { addWriteWarning } from '../../../lambdas/engine/routine-write.ts';
-import { shop } from '../../core/fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY, withRegion } from '../../core/placements.ts';
+import { getShop } from '../../core/fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY, withRegion } from '../../core/placements.ts';
 
 vi.mock('../../../lambdas/aws/web.ts', () => ({
   resolveFirstAddress: async (_: unknown, name: string) => name,
@@ -19,7 +19,7 @@ vi.mock('../../../lambdas/aws/web.ts', () => ({
 
 const send = vi.mocked(sendHttpsRequest);
 const toResponse = (status: number) => ({ status, ...extractResponseFacts({}, ''), answeredAt: '', took_ms: 1 });
-const observe = (placement: Placement, operations: readonly Operation[] = [], app = shop()): Promise<Placement> =>
+const observe = (placement: Placement, operations: readonly Operation[] = [], app = getShop()): Promise<Placement> =>
   addWriteWarning(placement, app, operations, async () => 'as before');
 
 const buildMove = (forced: boolean, ...steps: readonly string[]): Operation =>
@@ -31,7 +31,7 @@ const buildMove = (forced: boolean, ...steps: readonly string[]): Operation =>
       forced,
       database: { kind: 'aurora-global', method: forced ? 'failover' : 'switchover' },
     },
-    request: { terms: { app: shop() } },
+    request: { terms: { app: getShop() } },
     rounds: [],
     users: [],
     notes: [],
@@ -53,7 +53,7 @@ test.each([
   [[500, 500, 503], 'HTTP 503'],
 ])('the answers %j give the warning %s, and leave `canWrite` as it is', async (statuses, warning) => {
   for (const status of statuses) send.mockResolvedValueOnce(toResponse(status));
-  const { canWrite, writeWarning } = summarizeUsers(await observe(placementOf()));
+  const { canWrite, writeWarning } = summarizeUsers(await observe(buildPlacement()));
   expect([canWrite, writeWarning, send.mock.calls.length]).toEqual(['all', warning, statuses.length]);
 });
 
@@ -61,20 +61,20 @@ test('slow failures share one time limit', async () => {
   vi.useFakeTimers();
   send.mockImplementation(() => sleep(2_500).then(() => toResponse(504)));
   const onResult = vi.fn();
-  const pending = observe(placementOf()).then(onResult);
+  const pending = observe(buildPlacement()).then(onResult);
   await vi.advanceTimersByTimeAsync(4_000);
   expect(onResult).toHaveBeenCalledWith(expect.objectContaining({ writeWarning: 'HTTP 504' }));
   await pending;
 });
 
 test.each(['observe', 'drill'] as const)('the mode %s sends no write', async (mode) => {
-  await observe(placementOf(), [], { ...shop(), mode });
+  await observe(buildPlacement(), [], { ...getShop(), mode });
   expect(send).not.toHaveBeenCalled();
 });
 
-const ARRIVED: Scene = { writer: STANDBY, dns: [STANDBY] };
+const ARRIVED: PlacementScene = { writer: STANDBY, dns: [STANDBY] };
 
-test.each<[string, Scene, readonly Operation[], string | undefined]>([
+test.each<[string, PlacementScene, readonly Operation[], string | undefined]>([
   ['a planned move drains home', {}, [buildMove(false, 'fence')], 'as before'],
   ['a move stops the writes', {}, [buildMove(false, 'stop-writes')], 'as before'],
   ['a forced move gives home up', {}, [buildMove(true, 'preflight')], 'as before'],
@@ -92,38 +92,38 @@ test.each<[string, Scene, readonly Operation[], string | undefined]>([
   ],
   ['users reach a second writer', { ...ARRIVED, hasNoFollower: true }, [], undefined],
 ])('no write is sent while %s', async (_, scene, operations, warning) => {
-  const { canWrite, writeWarning } = summarizeUsers(await observe(placementOf(scene), operations));
+  const { canWrite, writeWarning } = summarizeUsers(await observe(buildPlacement(scene), operations));
   expect([canWrite, writeWarning]).toEqual(['all', warning]);
   expect(send).not.toHaveBeenCalled();
 });
 
 test('a move sends writes again once its users and its writer have arrived', async () => {
-  expect((await observe(placementOf(ARRIVED), [buildMove(true, 'preflight')])).writeWarning).toBe('HTTP 500');
+  expect((await observe(buildPlacement(ARRIVED), [buildMove(true, 'preflight')])).writeWarning).toBe('HTTP 500');
 });
 
-const LEFT_BEHIND: Scene = { writer: STANDBY, takesRemoteWrites: true };
+const LEFT_BEHIND: PlacementScene = { writer: STANDBY, takesRemoteWrites: true };
 
 test('after a switchover, users who are still in the old region get a write', async () => {
-  expect((await observe(placementOf(LEFT_BEHIND), [buildMove(false, 'promote-database')])).writeWarning).toBe(
+  expect((await observe(buildPlacement(LEFT_BEHIND), [buildMove(false, 'promote-database')])).writeWarning).toBe(
     'HTTP 500',
   );
 });
 
-test.each<[Scene, string]>([
+test.each<[PlacementScene, string]>([
   [LEFT_BEHIND, 'unknown'],
   [ARRIVED, 'all'],
 ])('after a failover, a view calls users served only where a write may go: %j', (scene, canWrite) => {
   const findings = withMoveWarning(NO_FINDINGS, [buildMove(true, 'promote-database')]);
-  expect(judgeUsers(summarizeUsers(placementOf(scene)), findings).canWrite).toBe(canWrite);
+  expect(judgeUsers(summarizeUsers(buildPlacement(scene)), findings).canWrite).toBe(canWrite);
 });
 
 test('each of two serving regions gets a write, but a closed load balancer only through the name', async () => {
   send.mockResolvedValue(toResponse(200));
-  const both = placementOf({ dns: [HOME, STANDBY], takesRemoteWrites: true });
+  const both = buildPlacement({ dns: [HOME, STANDBY], takesRemoteWrites: true });
   const frontDoor = { ...known({ result: 'ok', detail: 'healthy', closed: 'targets' } as const), at: both.at };
   await observe(both);
   await observe(withRegion(both, STANDBY, { frontDoor }));
-  const { home, standby } = shop().traffic;
+  const { home, standby } = getShop().traffic;
   expect(send.mock.calls.map(([, , address]) => address)).toEqual([
     home.target,
     standby.target,

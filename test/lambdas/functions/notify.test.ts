@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import './handler-world.ts';
 import { handler } from '../../../lambdas/functions/notify.ts';
-import { fakeAws, silence } from '../aws.ts';
+import { fakeAws, timeoutError } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -12,7 +12,7 @@ test('notify processes the other operations before failing the batch for an unre
     Query: (input: { ExpressionAttributeValues: object }) => {
       const values = JSON.stringify(input.ExpressionAttributeValues);
       for (const id of ['promote-one', 'promote-two']) if (values.includes(id)) asked.add(id);
-      return values.includes('promote-one') ? silence() : { Items: [] };
+      return values.includes('promote-one') ? timeoutError() : { Items: [] };
     },
   });
   await expect(handler({ redraw: ['promote-one', 'promote-two'] })).rejects.toMatchObject({

@@ -1,21 +1,16 @@
-import { createHash, createHmac } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { DynamoDBRecord } from 'aws-lambda';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { listAllTruncations, listOperationTruncations } from '../../../lambdas/features/archive/truncation.ts';
-import {
-  type ReceiverEndpoint,
-  sendSelfTestCommand,
-  submitSelfTestApproval,
-} from '../../../lambdas/features/self-test/receiver-client.ts';
-import { config, HOME_CLUSTER, ID, later, STANDBY_CLUSTER, timed } from '../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../aws.ts';
-import { found } from '../reconciler/found.ts';
-import { approvals, approvedBy, end, noReturn, prewarmed } from '../reconciler/operations.ts';
+import { buildTestConfig, eventAt, HOME_CLUSTER, OPERATION_ID, STANDBY_CLUSTER, timeAt } from '../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, serverError, timeoutError } from '../aws.ts';
+import { APPROVING_VOTES, approvedAt, noReturnAt, operationEnded, prewarmed } from '../reconciler/operations.ts';
+import { setUpReconciler } from '../reconciler/set-up-reconciler.ts';
 import { tableOf } from '../table.ts';
-import { connect, net } from '../web.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
 
 vi.hoisted(() => Object.assign(globalThis, { MUSTER_CONFIG: {} }));
-Object.assign(globalThis, { MUSTER_CONFIG: config() });
+Object.assign(globalThis, { MUSTER_CONFIG: buildTestConfig() });
 const { toArchiveObject, handler: archive } = await import('../../../lambdas/functions/archive.ts');
 const handlers = {
   archive,
@@ -45,8 +40,8 @@ const ENV = {
 let log: { readonly mock: { readonly calls: unknown[][] } };
 beforeEach(() => {
   for (const [name, value] of Object.entries(ENV)) vi.stubEnv(name, value);
-  net.resolve = (_, name) => [name.includes('usw2') ? '203.0.113.1' : '192.0.2.1'];
-  connect();
+  fakeNetwork.resolve = (_, name) => [name.includes('usw2') ? '203.0.113.1' : '192.0.2.1'];
+  stubNetwork();
   log = vi.spyOn(process.stdout, 'write').mockImplementation(() => true);
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
 });
@@ -66,7 +61,7 @@ const counted = (metric: string): unknown[] =>
 describe('the S3 flag endpoint', () => {
   const status = (code: number, name = 'X') =>
     Object.assign(new Error('no'), { name, $metadata: { httpStatusCode: code } });
-  test.each<[string, Answer, number]>([
+  test.each<[string, FakeAwsAnswer, number]>([
     ['there', {}, 200],
     ['surely not there', status(404, 'NotFound'), 404],
     // Without the right to list the bucket, S3 answers 403 for a missing object, too. So 403 does not say whether it
@@ -74,12 +69,12 @@ describe('the S3 flag endpoint', () => {
     ['forbidden', status(403), 503],
     ['answered with a failure', status(500), 503],
     ['answered with a redirect', status(301), 503],
-    ['not answered', silence(), 503],
+    ['not answered', timeoutError(), 503],
   ])('the S3 flag endpoint returns the matching HTTP status when the object is %s', async (_, answer, code) => {
     const calls = fakeAws({ HeadObject: answer });
     const { statusCode, headers } = await handlers.flag({ rawPath: `/${process.env['FLAG_KEY']}` });
     expect([statusCode, headers['cache-control']]).toEqual([code, 'no-store']);
-    expect(inputsOf(calls, 'HeadObject')).toEqual([{ Bucket: 'muster-flag-usw2', Key: 'shop/standby-is-active' }]);
+    expect(listInputs(calls, 'HeadObject')).toEqual([{ Bucket: 'muster-flag-usw2', Key: 'shop/standby-is-active' }]);
   });
 });
 
@@ -89,7 +84,7 @@ test('each Aurora event is relayed to the paging topic with its region', async (
   const Records = [record('arn:aws:sns:us-east-1:1:t', 'failover'), record('t', undefined)];
   await handlers.relay({ Records } as unknown as Parameters<typeof handlers.relay>[0]);
   const Message = expect.stringContaining('{"default":"text"');
-  expect(inputsOf(calls, 'Publish')).toMatchObject([
+  expect(listInputs(calls, 'Publish')).toMatchObject([
     { TopicArn: ENV.MUSTER_PAGES_TOPIC_ARN, Subject: 'ALARM: Aurora in us-east-1: failover', Message },
     { TopicArn: ENV.MUSTER_PAGES_TOPIC_ARN, Subject: 'ALARM: Aurora in elsewhere: an event', Message },
   ]);
@@ -98,17 +93,17 @@ test('each Aurora event is relayed to the paging topic with its region', async (
 describe('an execution that ended', () => {
   const detail = {
     stateMachineArn: `${MACHINES}-promote`,
-    name: ID,
+    name: OPERATION_ID,
     status: 'FAILED',
     error: 'States.Runtime',
     cause: 'a path',
   };
   const released = async (
     change: object,
-    events: Parameters<typeof found>[0] = [prewarmed(10)],
-    votes: Parameters<typeof found>[2] = [],
+    events: Parameters<typeof setUpReconciler>[0] = [prewarmed(10)],
+    votes: Parameters<typeof setUpReconciler>[2] = [],
   ) => {
-    const { ledger, told } = await found(events, 500, votes);
+    const { ledger, listNewEvents } = await setUpReconciler(events, 500, votes);
     // Users are served at home, where the writer is, so the guard lets the standby scale in.
     const GlobalClusterMembers = [HOME_CLUSTER, STANDBY_CLUSTER].map((arn) => ({
       DBClusterArn: arn,
@@ -128,10 +123,10 @@ describe('an execution that ended', () => {
       UpdateService: {},
     });
     await handlers.released({ detail: { ...detail, ...change } } as unknown as Parameters<typeof handlers.released>[0]);
-    return { told: told(), set: inputsOf(calls, 'UpdateService').length };
+    return { told: listNewEvents(), set: listInputs(calls, 'UpdateService').length };
   };
   test('a failed execution ends its operation and rolls back its changes', async () => {
-    vi.useFakeTimers({ now: Date.parse(later(500)), toFake: ['Date'] });
+    vi.useFakeTimers({ now: Date.parse(timeAt(500)), toFake: ['Date'] });
     const { told, set } = await released({});
     expect(told.map(({ type }) => type)).toEqual(['operation-ended', 'operation-undone']);
     expect(told[0]).toMatchObject({
@@ -155,10 +150,10 @@ describe('an execution that ended', () => {
     expect((await released(change)).told).toEqual([]);
   });
   test('a failed execution is ignored if its operation has already ended', async () => {
-    expect((await released({}, [end('declined', 400)])).told).toEqual([]);
+    expect((await released({}, [operationEnded('declined', 400)])).told).toEqual([]);
   });
   test('an execution that fails after the point of no return is not rolled back', async () => {
-    const { told, set } = await released({}, [prewarmed(10), ...approvedBy(60), noReturn(80)], approvals);
+    const { told, set } = await released({}, [prewarmed(10), ...approvedAt(60), noReturnAt(80)], APPROVING_VOTES);
     expect(told.map(({ type }) => type)).toEqual(['operation-ended']);
     expect(set).toBe(0);
   });
@@ -167,22 +162,22 @@ describe('an execution that ended', () => {
 describe('the reconciler', () => {
   // First, because the handler keeps the streams that it has read.
   test('the reconciler finishes its other tasks before reporting that one failed', async () => {
-    const pause = timed(
+    const pause = eventAt(
       {
         type: 'step-paused',
         by: 'step:verify',
-        data: { step: 'verify', why: 'HTTP 503', deadline: later(15_000), nonce: 'n' },
+        data: { step: 'verify', why: 'HTTP 503', deadline: timeAt(15_000), nonce: 'n' },
       },
       100,
     );
-    const { ledger } = await found([...approvedBy(60), pause], 4_000);
-    fakeAws({ ...tableOf(ledger), DescribeExecution: silence() });
-    vi.useFakeTimers({ now: Date.parse(later(4_000)), toFake: ['Date'] });
+    const { ledger } = await setUpReconciler([...approvedAt(60), pause], 4_000);
+    fakeAws({ ...tableOf(ledger), DescribeExecution: timeoutError() });
+    vi.useFakeTimers({ now: Date.parse(timeAt(4_000)), toFake: ['Date'] });
     await expect(handlers.reconciler()).rejects.toThrow(AggregateError);
-    expect(counted('OperationStuck')).toMatchObject([{ operation: ID, OperationStuck: 1 }]);
+    expect(counted('OperationStuck')).toMatchObject([{ operation: OPERATION_ID, OperationStuck: 1 }]);
   });
   test('the reconciler handles the other applications when one cannot be read', async () => {
-    const { ledger } = await found([], 60, []);
+    const { ledger } = await setUpReconciler([], 60, []);
     const table = tableOf(ledger);
     const calls = fakeAws({
       ...table,
@@ -190,21 +185,21 @@ describe('the reconciler', () => {
         const stream = (input as { ExpressionAttributeValues: { ':stream': { S: string } } }).ExpressionAttributeValues[
           ':stream'
         ].S;
-        return stream === 'app#us-west-2#blog' ? silence() : (table['Query'] as (of: never) => object)(input);
+        return stream === 'app#us-west-2#blog' ? timeoutError() : (table['Query'] as (of: never) => object)(input);
       },
     });
-    vi.useFakeTimers({ now: Date.parse(later(60)), toFake: ['Date'] });
+    vi.useFakeTimers({ now: Date.parse(timeAt(60)), toFake: ['Date'] });
     await expect(handlers.reconciler()).rejects.toThrow();
-    expect(inputsOf(calls, 'PutMetricData')).not.toEqual([]);
+    expect(listInputs(calls, 'PutMetricData')).not.toEqual([]);
     // A stream that an earlier run has read is followed in a batch.
-    const reads = [...inputsOf(calls, 'Query'), ...inputsOf(calls, 'BatchGetItem')];
+    const reads = [...listInputs(calls, 'Query'), ...listInputs(calls, 'BatchGetItem')];
     const asked = JSON.stringify(reads).match(/\w+#us-west-2#[\w-]+/g);
     expect(asked).toEqual(
       expect.arrayContaining([
         'app#us-west-2#shop',
         'app#us-west-2#blog',
         'app#us-west-2#self-test',
-        `op#us-west-2#${ID}`,
+        `op#us-west-2#${OPERATION_ID}`,
       ]),
     );
   });
@@ -213,12 +208,12 @@ describe('the reconciler', () => {
 test('a step’s Lambda function refuses to run a different step', async () => {
   const calls = fakeAws();
   vi.stubEnv('MUSTER_STEP', 'verify');
-  await expect(handlers.step({ operation: ID, step: 'promote-database' })).rejects.toThrow();
+  await expect(handlers.step({ operation: OPERATION_ID, step: 'promote-database' })).rejects.toThrow();
   expect(calls).toEqual([]);
 });
 
 describe('the archive', () => {
-  const OP = `op#us-west-2#${ID}` as const;
+  const OP = `op#us-west-2#${OPERATION_ID}` as const;
   const record = (
     eventName: 'INSERT' | 'MODIFY' | 'REMOVE',
     stream: string,
@@ -229,16 +224,16 @@ describe('the archive', () => {
     eventID: 'e1',
     dynamodb: { Keys: { stream: { S: stream }, seq: { N: String(seq) } }, NewImage: { type: { S: type } } },
   });
-  const run = async (Records: readonly DynamoDBRecord[], answers: Readonly<Record<string, Answer>> = {}) => {
-    const { ledger } = await found([], 60, []);
+  const run = async (Records: readonly DynamoDBRecord[], answers: Readonly<Record<string, FakeAwsAnswer>> = {}) => {
+    const { ledger } = await setUpReconciler([], 60, []);
     const calls = fakeAws({ ...tableOf(ledger), PutObject: {}, ListObjectsV2: {}, ...answers });
     await handlers.archive({ Records: [...Records] });
     return calls;
   };
   test('the archive stores a new ledger event without raising an alarm', async () => {
     const calls = await run([record('INSERT', OP, 7)]);
-    expect(inputsOf(calls, 'PutObject')).toMatchObject([
-      { Bucket: 'archive', Key: `op/us-west-2/${ID}/000007-insert.json`, IfNoneMatch: '*' },
+    expect(listInputs(calls, 'PutObject')).toMatchObject([
+      { Bucket: 'archive', Key: `op/us-west-2/${OPERATION_ID}/000007-insert.json`, IfNoneMatch: '*' },
     ]);
     expect(counted('LedgerChanged')).toEqual([]);
   });
@@ -249,16 +244,17 @@ describe('the archive', () => {
       expect(counted('LedgerChanged')).toMatchObject([
         { LedgerChanged: 2, where: [`${how} ${OP} 7`, `${how} op#us-east-1#x 1`] },
       ]);
-      expect(inputsOf(calls, 'PutObject')[0]).toMatchObject({
-        Key: `op/us-west-2/${ID}/000007-${how.toLowerCase()}-e1.json`,
+      expect(listInputs(calls, 'PutObject')[0]).toMatchObject({
+        Key: `op/us-west-2/${OPERATION_ID}/000007-${how.toLowerCase()}-e1.json`,
       });
     },
   );
   test('the archive ignores new events replicated from another region', async () => {
-    expect(inputsOf(await run([record('INSERT', 'op#us-east-1#x', 1)]), 'PutObject')).toEqual([]);
+    expect(listInputs(await run([record('INSERT', 'op#us-east-1#x', 1)]), 'PutObject')).toEqual([]);
   });
   const taken = Object.assign(new Error('taken'), { name: 'PreconditionFailed' });
-  const putOnce: Answer = ({ IfNoneMatch }: { IfNoneMatch?: string }) => (IfNoneMatch === undefined ? {} : taken);
+  const putOnce: FakeAwsAnswer = ({ IfNoneMatch }: { IfNoneMatch?: string }) =>
+    IfNoneMatch === undefined ? {} : taken;
   test('the archive ignores a duplicate delivery of an event', async () => {
     const tag = createHash('md5')
       .update(toArchiveObject(record('INSERT', OP, 7)).body)
@@ -267,20 +263,22 @@ describe('the archive', () => {
       PutObject: putOnce,
       ListObjectsV2: { Contents: [{ ETag: `"${tag}"` }] },
     });
-    expect(inputsOf(calls, 'PutObject')).toHaveLength(1);
+    expect(listInputs(calls, 'PutObject')).toHaveLength(1);
     expect(counted('LedgerChanged')).toEqual([]);
   });
   test.each([{ Contents: [{ ETag: '"other"' }] }, {}])(
     'the archive reports and stores a different event that reuses a sequence number (%j)',
     async (list) => {
       const calls = await run([record('INSERT', OP, 7)], { PutObject: putOnce, ListObjectsV2: list });
-      expect(inputsOf(calls, 'PutObject')[1]).toMatchObject({ Key: `op/us-west-2/${ID}/000007-insert-again-e1.json` });
+      expect(listInputs(calls, 'PutObject')[1]).toMatchObject({
+        Key: `op/us-west-2/${OPERATION_ID}/000007-insert-again-e1.json`,
+      });
       expect(counted('LedgerChanged')).toMatchObject([
-        { where: [expect.stringContaining(`op/us-west-2/${ID}/000007-insert.json`)] },
+        { where: [expect.stringContaining(`op/us-west-2/${OPERATION_ID}/000007-insert.json`)] },
       ]);
     },
   );
-  test.each([fails(), silence(), no('AccessDenied')])(
+  test.each([serverError(), timeoutError(), clientError('AccessDenied')])(
     'the archive fails the batch when S3 does not store an event (%s)',
     async (error) => {
       await expect(run([record('INSERT', OP, 7)], { PutObject: error })).rejects.toBe(error);
@@ -289,13 +287,13 @@ describe('the archive', () => {
   test.each(['approval-decided', 'operation-ended'])(
     'the archive checks for truncated streams after an `%s` event',
     async (type) => {
-      expect(inputsOf(await run([record('INSERT', OP, 7, type)]), 'ListObjectsV2')).toHaveLength(3);
-      expect(inputsOf(await run([record('INSERT', OP, 7, 'step-noted')]), 'ListObjectsV2')).toEqual([]);
+      expect(listInputs(await run([record('INSERT', OP, 7, type)]), 'ListObjectsV2')).toHaveLength(3);
+      expect(listInputs(await run([record('INSERT', OP, 7, 'step-noted')]), 'ListObjectsV2')).toEqual([]);
     },
   );
 
   test('the archive detects a truncated stream and votes missing from a decision', async () => {
-    const { ledger } = await found([], 60, []);
+    const { ledger } = await setUpReconciler([], 60, []);
     const list = (Contents: object[]) =>
       fakeAws({
         ...tableOf(ledger),
@@ -304,33 +302,38 @@ describe('the archive', () => {
     const s3 = new (await import('@aws-sdk/client-s3')).S3Client({ region: 'us-west-2' });
     const compared = { s3, bucket: 'archive', ledger };
     const calls = list([]);
-    expect(await listOperationTruncations(compared, ID)).toEqual([]);
-    expect(inputsOf(calls, 'ListObjectsV2')).toMatchObject([
-      { Prefix: `op/us-west-2/${ID}/`, StartAfter: `op/us-west-2/${ID}/000003~`, MaxKeys: 1 },
-      { StartAfter: `vote/us-west-2/${ID}/000000~` },
-      { StartAfter: `abort/us-west-2/${ID}/000000~` },
+    expect(await listOperationTruncations(compared, OPERATION_ID)).toEqual([]);
+    expect(listInputs(calls, 'ListObjectsV2')).toMatchObject([
+      { Prefix: `op/us-west-2/${OPERATION_ID}/`, StartAfter: `op/us-west-2/${OPERATION_ID}/000003~`, MaxKeys: 1 },
+      { StartAfter: `vote/us-west-2/${OPERATION_ID}/000000~` },
+      { StartAfter: `abort/us-west-2/${OPERATION_ID}/000000~` },
     ]);
     list([{ Key: 'x' }]);
-    expect(await listOperationTruncations(compared, ID)).toEqual([
-      expect.stringMatching(`^vote#us-west-2#${ID}: events after 0\\b`),
+    expect(await listOperationTruncations(compared, OPERATION_ID)).toEqual([
+      expect.stringMatching(`^vote#us-west-2#${OPERATION_ID}: events after 0\\b`),
     ]);
-    ledger.put(ledger.op(ID), {
+    ledger.put(ledger.op(OPERATION_ID), {
       type: 'approval-decided',
       by: 'muster',
       data: { round: 1, decision: 'approved', by: [], votes: { seq: 1, mac: 'm' } },
     });
     list([]);
-    expect(await listOperationTruncations(compared, ID)).toEqual([expect.stringMatching(/^vote#\S+: event 1\b/)]);
+    expect(await listOperationTruncations(compared, OPERATION_ID)).toEqual([
+      expect.stringMatching(/^vote#\S+: event 1\b/),
+    ]);
   });
   test('the daily archive check compares every stream across paginated S3 listings', async () => {
-    const { ledger } = await found([], 60, []);
+    const { ledger } = await setUpReconciler([], 60, []);
     const pages: Readonly<Record<string, object>> = {
-      'op/us-west-2/': { Contents: [{ Key: `op/us-west-2/${ID}/000002-insert.json` }], NextContinuationToken: 'n' },
-      n: { Contents: [{ Key: `op/us-west-2/${ID}/000009-insert.json` }, { Key: 'op/us-west-2/odd' }, {}] },
+      'op/us-west-2/': {
+        Contents: [{ Key: `op/us-west-2/${OPERATION_ID}/000002-insert.json` }],
+        NextContinuationToken: 'n',
+      },
+      n: { Contents: [{ Key: `op/us-west-2/${OPERATION_ID}/000009-insert.json` }, { Key: 'op/us-west-2/odd' }, {}] },
     };
     const calls = fakeAws({
       ...tableOf(ledger),
-      PutObject: ({ Bucket }: { Bucket: string }) => (Bucket.endsWith('us-west-2') ? {} : silence()),
+      PutObject: ({ Bucket }: { Bucket: string }) => (Bucket.endsWith('us-west-2') ? {} : timeoutError()),
       ListObjectsV2: ({ Prefix, ContinuationToken }: { Prefix: string; ContinuationToken?: string }) =>
         pages[ContinuationToken ?? Prefix] ?? {},
     });
@@ -352,50 +355,5 @@ describe('the archive', () => {
       'us-east-1 shop/runbook.md',
       'us-east-2 blog/runbook.md',
     ]);
-  });
-});
-
-describe('the self-test at the receiver', () => {
-  const entrance: ReceiverEndpoint = { url: 'https://receiver.example', signingKey: 'key', slack: config().slack };
-  const asked = async (answer: () => Promise<Response>) => {
-    const sent = vi.fn((_url: string, _init: RequestInit) => answer());
-    vi.stubGlobal('fetch', sent);
-    return { says: await sendSelfTestCommand(entrance, 1_000, 'trigger'), sent };
-  };
-  test('the self-test signs its request like Slack and adds a self-test header', async () => {
-    const { says, sent } = await asked(async () => new Response(''));
-    expect(says).toBeUndefined();
-    const [url, init] = sent.mock.calls[0] ?? [];
-    const signature = `v0=${createHmac('sha256', 'key').update(`v0:1000:${init?.body}`).digest('hex')}`;
-    expect([url, init?.method, init?.headers]).toMatchObject([
-      'https://receiver.example',
-      'POST',
-      { 'x-slack-signature': signature, 'x-slack-request-timestamp': '1000', 'x-muster-self-test': 'yes' },
-    ]);
-    expect(Object.fromEntries(new URLSearchParams(String(init?.body)))).toMatchObject({
-      command: '/dr',
-      text: 'self-test',
-      user_id: 'self-test',
-      team_id: 'T0MUSTER1',
-      api_app_id: 'A0MUSTER1',
-      trigger_id: 'trigger',
-    });
-  });
-  test.each<[string, () => Promise<Response>, RegExp]>([
-    ['refuses in words, with status 200', async () => new Response('not today'), /answered 200: not today/],
-    ['fails', async () => new Response('', { status: 500 }), /answered 500/],
-    ['cannot be reached', () => Promise.reject(new Error('ECONNREFUSED')), /cannot be reached: Error: ECONNREFUSED/],
-  ])('the self-test reports an error when the receiver %s', async (_, answer, why) => {
-    expect((await asked(answer)).says).toMatch(why);
-  });
-  test('the self-test’s approval carries the current round and nonce', async () => {
-    const sent = vi.fn(async (_url: string, _init: RequestInit) => new Response(''));
-    vi.stubGlobal('fetch', sent);
-    await submitSelfTestApproval(entrance, 1_000, { operation: ID, round: 2, nonce: 'n', viewId: 'v' });
-    const payload = JSON.parse(new URLSearchParams(String(sent.mock.calls[0]?.[1].body)).get('payload') ?? '') as {
-      view: { private_metadata: string };
-    };
-    expect(payload).toMatchObject({ type: 'view_submission', user: { id: 'self-test' }, view: { id: 'v' } });
-    expect(JSON.parse(payload.view.private_metadata)).toEqual({ operation: ID, kind: 'approve', round: 2, nonce: 'n' });
   });
 });

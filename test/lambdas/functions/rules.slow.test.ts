@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
-import { movedAtHome, seenForHome } from '../../core/way-home.ts';
+import { buildFailbackTopology, movedAtHome } from '../../core/way-home.ts';
 import { fakeAws } from '../aws.ts';
 import { AWAKE, afterSecondApproval, alone, anyMoves, type Moves, STARTS } from './rules/draws.ts';
 import { Model } from './rules/model.ts';
@@ -72,7 +72,7 @@ vi.mock('../../../lambdas/steps/preflight/step.ts', async (load) => {
 
 /** Home is ready, and its database follows the writer. */
 vi.mock('../../../lambdas/plan/observe.ts', () => ({
-  observeForNewRound: async () => seenForHome(),
+  observeForNewRound: async () => buildFailbackTopology(),
   observeAppDatabase: async () => known(movedAtHome()),
 }));
 vi.mock('../../../lambdas/plan/check-home.ts', () => ({ checkHome: async () => [] }));

@@ -8,13 +8,20 @@ import type { StepDependencies } from '../../../lambdas/engine/runner/dependenci
 import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { encodeSubmissionForm } from '../../../lambdas/slack/encode-requests.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
-import { config, ID, later, NONCE, opening, planned } from '../../core/fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  listRequestEvents,
+  NONCE,
+  OPERATION_ID,
+  timeAt,
+} from '../../core/fixture.ts';
 import './handler-world.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../memory-ledger.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../memory-ledger.ts';
 import { type Keys, playFunctions, playNetwork, signedBySlack, typed } from '../ways-in.ts';
 
 const CHEN = 'arn:aws:iam::111122223333:user/chen';
-const CONFIG = config((raw) => {
+const CONFIG = buildTestConfig((raw) => {
   Object.assign((raw['people'] as Record<string, object>)['chen'] ?? {}, { aws: [CHEN] });
 });
 Object.assign(globalThis, { MUSTER_CONFIG: CONFIG });
@@ -35,22 +42,22 @@ vi.useFakeTimers({ toFake: ['Date'] });
 afterAll(() => void vi.useRealTimers());
 afterEach(() => vi.restoreAllMocks());
 beforeEach(() => {
-  vi.setSystemTime(later(60));
+  vi.setSystemTime(timeAt(60));
   const users = Object.values(CONFIG.people).flatMap(({ slack }) => slack);
   playNetwork(KEYS, CONFIG.slack.team_id, users, ['U0CHEN']);
-  ledger = memoryLedger({ now: () => new Date().toISOString() });
+  ledger = createMemoryLedger({ now: () => new Date().toISOString() });
   playFunctions((inbound: InboundRequest) => approve(inbound), ledger);
   const terms = createTerms(CONFIG, 'promote', 'shop');
-  const { plan, facts } = planned('lost', { terms });
+  const { plan, facts } = buildPlanAndFacts('lost', { terms });
   // Dee may ask and not approve: two others are needed.
-  for (const { event } of opening(plan, facts, 'dee', terms)) ledger.put(ledger.op(ID), event);
+  for (const { event } of listRequestEvents(plan, facts, 'dee', terms)) ledger.put(ledger.op(OPERATION_ID), event);
 });
 
 const ANSWERS = { 'To confirm': 'us-west-2', 'Type yes': 'yes' };
-const byTerminal = (who: string, text = `approve ${ID}`) => typed(api, KEYS, who, text, ANSWERS);
+const byTerminal = (who: string, text = `approve ${OPERATION_ID}`) => typed(api, KEYS, who, text, ANSWERS);
 
 function bySlack(user: string) {
-  const metadata = JSON.stringify({ kind: 'approve', operation: ID, round: 1, nonce: NONCE });
+  const metadata = JSON.stringify({ kind: 'approve', operation: OPERATION_ID, round: 1, nonce: NONCE });
   const submitted = { viewId: `V-${user}`, callbackId: 'confirm', metadata, values: { region: 'us-west-2' } };
   const sender = { user, team: CONFIG.slack.team_id, appId: CONFIG.slack.app_id };
   return approve({ kind: 'submission', signed: signedBySlack(encodeSubmissionForm(submitted, sender)) });
@@ -64,14 +71,16 @@ async function state() {
     getNow_ms: Date.now,
     createNonce: () => 'n',
   };
-  const operation = await requireOperation(world, ID);
+  const operation = await requireOperation(world, OPERATION_ID);
   const round = getCurrentRound(operation);
   if (round === undefined) throw new Error('people are asked');
-  return evaluateQuorum(createVotingContext(CONFIG, operation), round, later(100));
+  return evaluateQuorum(createVotingContext(CONFIG, operation), round, timeAt(100));
 }
 
 const votes = (): EventData['vote'][] =>
-  (ledger.streams.get(ledger.vote(ID)) ?? []).flatMap(({ event }) => (event.type === 'vote' ? [event.data] : []));
+  (ledger.streams.get(ledger.vote(OPERATION_ID)) ?? []).flatMap(({ event }) =>
+    event.type === 'vote' ? [event.data] : [],
+  );
 const accepted = () => votes().filter((vote) => vote.accepted);
 
 describe('approvals by Slack and by the command line', () => {
@@ -122,7 +131,7 @@ describe('votes from the CLI', () => {
     expect(eve.statusCode).toBe(403);
     // A request that Eve signs under Ana’s name is Eve’s.
     const posed = { ...KEYS, EVE: { ...keyOf('EVE', ''), arn: KEYS['ANA']?.arn ?? '' } };
-    expect(await typed(api, posed, 'EVE', `approve ${ID}`, ANSWERS)).toMatchObject({ status: 1 });
+    expect(await typed(api, posed, 'EVE', `approve ${OPERATION_ID}`, ANSWERS)).toMatchObject({ status: 1 });
     expect(votes().map(({ identity }) => identity)).toEqual(['bo']);
   });
 
@@ -136,17 +145,17 @@ describe('votes from the CLI', () => {
   });
 
   test('one decline from the CLI rejects the request and records the reason', async () => {
-    expect(await byTerminal('BO', `decline ${ID} home is back`)).toMatchObject({ status: 0 });
+    expect(await byTerminal('BO', `decline ${OPERATION_ID} home is back`)).toMatchObject({ status: 0 });
     expect(await state()).toEqual({ state: 'declined', by: ['bo'], reason: 'home is back' });
   });
 
   test.each(['retry', 'skip'])('the CLI’s `%s` shows why the step paused and requires confirmation', async (choice) => {
-    const paused = { step: 'scale-out', why: 'the tasks do not start', deadline: later(9_000), nonce: NONCE };
-    ledger.put(ledger.op(ID), { type: 'step-paused', by: 'step:scale-out', data: paused } as never);
-    const left = await typed(api, KEYS, 'BO', `${choice} ${ID}`);
+    const paused = { step: 'scale-out', why: 'the tasks do not start', deadline: timeAt(9_000), nonce: NONCE };
+    ledger.put(ledger.op(OPERATION_ID), { type: 'step-paused', by: 'step:scale-out', data: paused } as never);
+    const left = await typed(api, KEYS, 'BO', `${choice} ${OPERATION_ID}`);
     expect(left).toMatchObject({ status: 1, said: expect.stringContaining('tasks') });
     expect(votes()).toEqual([]);
-    expect(await typed(api, KEYS, 'BO', `${choice} ${ID}`, { ...ANSWERS, Why: 'they run' })).toMatchObject({
+    expect(await typed(api, KEYS, 'BO', `${choice} ${OPERATION_ID}`, { ...ANSWERS, Why: 'they run' })).toMatchObject({
       status: 0,
     });
     expect(accepted()).toMatchObject([{ choice, step: 'scale-out', identity: 'bo' }]);

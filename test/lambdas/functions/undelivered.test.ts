@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import './handler-world.ts';
 import { handler } from '../../../lambdas/functions/undelivered.ts';
 import { headersOf } from '../../../simulator/slack/signature.ts';
-import { config } from '../../core/fixture.ts';
+import { buildTestConfig } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
 
 const SECRET = 'signing-secret';
@@ -29,8 +29,14 @@ afterEach(() => {
 });
 
 /** What Lambda hands over after it gave up on `/dr status`. */
-function givenUp({ app = config().slack.app_id, secret = SECRET, after_s = 180 } = {}) {
-  const form = { command: '/dr', text: 'status', user_id: 'U0ANA', team_id: config().slack.team_id, api_app_id: app };
+function givenUp({ app = buildTestConfig().slack.app_id, secret = SECRET, after_s = 180 } = {}) {
+  const form = {
+    command: '/dr',
+    text: 'status',
+    user_id: 'U0ANA',
+    team_id: buildTestConfig().slack.team_id,
+    api_app_id: app,
+  };
   const body = new URLSearchParams({ ...form, channel_id: 'C0', trigger_id: '1.2' }).toString();
   const headers = headersOf({ body, secret, timestamp_s: SENT_S });
   return {

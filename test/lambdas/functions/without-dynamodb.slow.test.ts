@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { config, later } from '../../core/fixture.ts';
-import { fails, fakeAws, inputsOf } from '../aws.ts';
-import { connect, net } from '../web.ts';
+import { buildTestConfig, timeAt } from '../../core/fixture.ts';
+import { fakeAws, listInputs, serverError } from '../aws.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
 
 vi.hoisted(() => Object.assign(globalThis, { MUSTER_CONFIG: {} }));
-Object.assign(globalThis, { MUSTER_CONFIG: config() });
+Object.assign(globalThis, { MUSTER_CONFIG: buildTestConfig() });
 const handlers = {
   reconciler: (await import('../../../lambdas/functions/reconciler.ts')).handler,
   watch: (await import('../../../lambdas/functions/watch.ts')).handler,
@@ -26,8 +26,8 @@ const ENV = {
 
 beforeEach(() => {
   for (const [name, value] of Object.entries(ENV)) vi.stubEnv(name, value);
-  net.resolve = (_, name) => [name.includes('usw2') ? '203.0.113.1' : '192.0.2.1'];
-  connect();
+  fakeNetwork.resolve = (_, name) => [name.includes('usw2') ? '203.0.113.1' : '192.0.2.1'];
+  stubNetwork();
 });
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -35,17 +35,17 @@ afterEach(() => {
 });
 
 test('the reconciler sends no heartbeat without its ledger', async () => {
-  const calls = fakeAws({ Query: fails(), BatchGetItem: fails() });
+  const calls = fakeAws({ Query: serverError(), BatchGetItem: serverError() });
   await expect(handlers.reconciler()).rejects.toThrow(AggregateError);
-  expect(inputsOf(calls, 'PutMetricData')).toEqual([]);
+  expect(listInputs(calls, 'PutMetricData')).toEqual([]);
 });
 
 test('the watch leaves the check without its lease to the scheduled run', async () => {
   vi.stubEnv('MUSTER_LEASE_TABLE', 'muster-leases');
-  const calls = fakeAws({ PutItem: fails() });
+  const calls = fakeAws({ PutItem: serverError() });
   const context = { functionName: 'muster-watch', getRemainingTimeInMillis: () => 120_000 };
-  await expect(handlers.watch({ application: 'shop', sentAt: later(0) }, context)).rejects.toThrow('InternalFailure');
+  await expect(handlers.watch({ application: 'shop', sentAt: timeAt(0) }, context)).rejects.toThrow('InternalFailure');
   expect(calls).toHaveLength(1);
   await expect(handlers.watch({}, context)).rejects.toThrow('InternalFailure');
-  expect(inputsOf(calls, 'DescribeServices')).not.toEqual([]);
+  expect(listInputs(calls, 'DescribeServices')).not.toEqual([]);
 });

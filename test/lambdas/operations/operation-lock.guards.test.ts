@@ -10,31 +10,39 @@ import {
 } from '../../../lambdas/operations/operation-lock.ts';
 import { passPersonLocks } from '../../../lambdas/operations/person-locks.ts';
 import { decide, FACTS, PLAN, type Timed } from '../../core/engine/rounds-fixture.ts';
-import { config, fold, HOME, ID, later, opening, STANDBY } from '../../core/fixture.ts';
+import {
+  buildTestConfig,
+  foldEvents,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../memory-ledger.ts';
-import { end } from '../reconciler/operations.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../memory-ledger.ts';
+import { operationEnded } from '../reconciler/operations.ts';
 
-const SUCCESS = [decide(1, 'approved', 60, ['ana', 'bo']), end('succeeded', 60)];
+const SUCCESS = [decide(1, 'approved', 60, ['ana', 'bo']), operationEnded('succeeded', 60)];
 const DRILL: Plan = { ...PLAN, kind: 'drill' };
 const DRILL_ID = 'drill-shop-20261120-2315-0d11';
 
 let ledger: MemoryLedger;
 let deps: Dependencies;
 beforeEach(() => {
-  ledger = memoryLedger({ now: () => later(60) });
-  deps = { config: config(), environment: ENVIRONMENT, ledger };
+  ledger = createMemoryLedger({ now: () => timeAt(60) });
+  deps = { config: buildTestConfig(), environment: ENVIRONMENT, ledger };
 });
 afterEach(() => vi.restoreAllMocks());
 
 function recordOperation(id: string, plan: Plan, events: readonly Timed[] = []): void {
-  for (const { event } of [...opening(plan, FACTS), ...events]) ledger.put(ledger.op(id), event);
+  for (const { event } of [...listRequestEvents(plan, FACTS), ...events]) ledger.put(ledger.op(id), event);
   ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } });
 }
 
 /** Returns a draft whose dialog was opened before all recorded events. */
 const createDraft = (plan: Plan): Operation => ({
-  ...fold(opening(plan, FACTS).slice(0, 1)),
+  ...foldEvents(listRequestEvents(plan, FACTS).slice(0, 1)),
   id: `${plan.kind}-shop-20261120-2314-0f0f`,
 });
 
@@ -48,10 +56,10 @@ async function tryLock(plan: Plan): Promise<boolean> {
 }
 
 test('an operation holds the lock until it ends', async () => {
-  recordOperation(ID, PLAN);
-  expect((await findLockHolder(deps, 'shop'))?.id).toBe(ID);
+  recordOperation(OPERATION_ID, PLAN);
+  expect((await findLockHolder(deps, 'shop'))?.id).toBe(OPERATION_ID);
 
-  ledger.put(ledger.op(ID), end('aborted', 60).event);
+  ledger.put(ledger.op(OPERATION_ID), operationEnded('aborted', 60).event);
   expect(await findLockHolder(deps, 'shop')).toBeUndefined();
 });
 
@@ -69,15 +77,15 @@ test('a holder that two deliveries of a request replace ends once', async () => 
 });
 
 test('an old dialog cannot repeat a promote that has succeeded meanwhile', async () => {
-  recordOperation(ID, PLAN, SUCCESS);
+  recordOperation(OPERATION_ID, PLAN, SUCCESS);
   expect(await tryLock(PLAN)).toBe(false);
 });
 
 test('a lock holder gets an execution only once it is requested', async () => {
   const calls = fakeAws({ StartExecution: {} });
   await ensureLockHolderExecution(deps, createDraft(PLAN));
-  await ensureLockHolderExecution(deps, fold(opening(PLAN, FACTS)));
-  expect(calls).toMatchObject([{ input: { name: ID } }]);
+  await ensureLockHolderExecution(deps, foldEvents(listRequestEvents(PLAN, FACTS)));
+  expect(calls).toMatchObject([{ input: { name: OPERATION_ID } }]);
 });
 
 describe('a plan that gives up one of two databases', () => {
@@ -94,15 +102,15 @@ describe('a plan that gives up one of two databases', () => {
   } as Plan;
 
   test('it is void once users have moved to that database, even if a drill came between', async () => {
-    recordOperation(ID, PLAN, SUCCESS);
+    recordOperation(OPERATION_ID, PLAN, SUCCESS);
     expect(await tryLock(keepHome)).toBe(false);
 
-    recordOperation(DRILL_ID, DRILL, [end('aborted', 60)]);
+    recordOperation(DRILL_ID, DRILL, [operationEnded('aborted', 60)]);
     expect(await tryLock(keepHome)).toBe(false);
   });
 
   test('an unreadable history stops a failback, but no promote', async () => {
-    recordOperation(DRILL_ID, DRILL, [end('aborted', 60)]);
+    recordOperation(DRILL_ID, DRILL, [operationEnded('aborted', 60)]);
     vi.spyOn(ledger, 'readNewest').mockRejectedValue(new Error('unreadable'));
 
     await expect(tryLock(keepHome)).rejects.toThrow('unreadable');
@@ -116,5 +124,5 @@ test('an earlier operation’s pass does not let a request past a person’s loc
   ledger.put(ledger.lock('shop'), { type: 'lock-set', by: 'bo', data: { reason: 'a migration', command: 'c' } });
 
   expect(await pass(DRILL_ID)).toMatchObject({ kind: 'passed' });
-  expect(await pass(ID)).toMatchObject({ kind: 'unread' });
+  expect(await pass(OPERATION_ID)).toMatchObject({ kind: 'unread' });
 });

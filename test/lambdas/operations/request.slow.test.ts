@@ -14,10 +14,10 @@ import {
 import { type RequestInput, requestOperation } from '../../../lambdas/operations/request.ts';
 import type { RequestContext } from '../../../lambdas/slack/context.ts';
 import type { SlackFailure, SlackResult } from '../../../lambdas/slack/slack.ts';
-import { config, ID, later, opening } from '../../core/fixture.ts';
-import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
-import { end, lost } from '../reconciler/operations.ts';
+import { buildTestConfig, listRequestEvents, OPERATION_ID, timeAt } from '../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
+import { FORCED_PROMOTE, operationEnded } from '../reconciler/operations.ts';
 
 const environment = {
   ...ENVIRONMENT,
@@ -27,7 +27,7 @@ const environment = {
 const NOW_S = 1_800_000_000;
 const SLACK_KEY = 'a-signing-secret-of-slack-000000';
 const OWN_KEY = 'the-key-of-the-self-test-0000000';
-const CONFIG = config();
+const CONFIG = buildTestConfig();
 
 /** Nothing that was believed before is believed here. */
 let verifyRequest: typeof import('../../../lambdas/slack/context.ts').verifyRequest;
@@ -63,7 +63,7 @@ describe('a signed request', () => {
   const secrets: Readonly<Record<string, string>> = { s: SLACK_KEY, b: 'xoxb-token', t: OWN_KEY };
   const open = (
     request: SignedRequest,
-    answer: Answer = ({ SecretId }: { SecretId: string }) => ({ SecretString: secrets[SecretId] }),
+    answer: FakeAwsAnswer = ({ SecretId }: { SecretId: string }) => ({ SecretString: secrets[SecretId] }),
   ) => {
     const calls = fakeAws({ GetSecretValue: answer });
     return verifyRequest(CONFIG, environment, request, NOW_S * 1000 + 999).then(
@@ -76,7 +76,7 @@ describe('a signed request', () => {
   test('a request signed by Slack is accepted without reading the self-test key', async () => {
     const { payload, selfTest, calls } = await open(signed(typed()));
     expect([payload?.user, selfTest]).toEqual(['U0ANA', undefined]);
-    expect(inputsOf(calls, 'GetSecretValue')).toEqual([{ SecretId: 's' }, { SecretId: 'b' }]);
+    expect(listInputs(calls, 'GetSecretValue')).toEqual([{ SecretId: 's' }, { SecretId: 'b' }]);
   });
   test.each<[string, SignedRequest, RegExp]>([
     ['by an unknown key', signed(typed(), 'another'), /not Slack’s, or too old/],
@@ -108,9 +108,9 @@ describe('a signed request', () => {
   });
   test('request verification needs the signing secret but not the bot token', async () => {
     const without =
-      (id: string): Answer =>
+      (id: string): FakeAwsAnswer =>
       ({ SecretId }: { SecretId: string }) =>
-        SecretId === id ? silence() : { SecretString: secrets[SecretId] };
+        SecretId === id ? timeoutError() : { SecretString: secrets[SecretId] };
     expect((await open(signed(typed()), without('b'))).payload?.user).toBe('U0ANA');
     vi.resetModules();
     ({ verifyRequest } = await import('../../../lambdas/slack/context.ts'));
@@ -215,9 +215,10 @@ describe('caller authorization', () => {
 
 describe('the lock of an application', () => {
   const OTHER = 'promote-shop-20261120-2315-0000';
-  const world = (at: Parameters<typeof memoryLedger>[0]['at'] = () => undefined) => {
-    const ledger = memoryLedger({ now: () => later(10), at });
-    for (const { event } of opening(lost.plan, lost.facts)) ledger.put(ledger.op(ID), event);
+  const world = (at: Parameters<typeof createMemoryLedger>[0]['at'] = () => undefined) => {
+    const ledger = createMemoryLedger({ now: () => timeAt(10), at });
+    for (const { event } of listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts))
+      ledger.put(ledger.op(OPERATION_ID), event);
     const context = { config: CONFIG, environment, ledger, slack: {} } as unknown as RequestContext;
     const held = (operation: string) =>
       ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
@@ -229,63 +230,70 @@ describe('the lock of an application', () => {
     const request = async (id: string, change: Partial<RequestInput> = {}) => {
       const [first] = ledger.streams.get(ledger.op(id)) ?? [];
       if (first === undefined)
-        for (const { event } of opening(lost.plan, lost.facts).slice(0, 1)) ledger.put(ledger.op(id), event);
+        for (const { event } of listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts).slice(0, 1))
+          ledger.put(ledger.op(id), event);
       const draft = await loadOperation(ledger, id);
       if (draft === undefined) throw new Error('it is drafted');
       const input = { requester: 'ana', shownRevision: 0, region: 'us-west-2', reason: 'r', ...change };
-      return requestOperation({ config: CONFIG, environment, ledger }, draft, input, Date.parse(later(60)));
+      return requestOperation({ config: CONFIG, environment, ledger }, draft, input, Date.parse(timeAt(60)));
     };
     return { ledger, context, held, started, request };
   };
   test('acquiring an application’s lock is idempotent', async () => {
     const { context, started } = world();
     expect([
-      await acquireLockOrFindHolder(context, 'shop', ID, 'ana'),
-      await acquireLockOrFindHolder(context, 'shop', ID, 'ana'),
+      await acquireLockOrFindHolder(context, 'shop', OPERATION_ID, 'ana'),
+      await acquireLockOrFindHolder(context, 'shop', OPERATION_ID, 'ana'),
     ]).toEqual([undefined, undefined]);
-    expect(started()).toEqual([ID]);
-    expect((await findLockHolder(context, 'shop'))?.id).toBe(ID);
+    expect(started()).toEqual([OPERATION_ID]);
+    expect((await findLockHolder(context, 'shop'))?.id).toBe(OPERATION_ID);
     expect(await findLockHolder(context, 'blog')).toBeUndefined();
   });
   test('an application’s lock cannot be acquired until the running operation ends', async () => {
     const { context, started, held, ledger } = world();
-    held(ID);
-    expect((await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
-    ledger.put(ledger.op(ID), end('declined', 100).event);
+    held(OPERATION_ID);
+    expect((await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'))?.id).toBe(OPERATION_ID);
+    ledger.put(ledger.op(OPERATION_ID), operationEnded('declined', 100).event);
     expect(await findLockHolder(context, 'shop')).toBeUndefined();
-    expect([await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'), started()]).toEqual([undefined, [ID, OTHER]]);
+    expect([await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'), started()]).toEqual([
+      undefined,
+      [OPERATION_ID, OTHER],
+    ]);
   });
   test('a lock held by an operation that is not in the ledger counts as free', async () => {
     const { context, held } = world();
     held('promote-shop-20261120-2313-ffff');
-    expect([await findLockHolder(context, 'shop'), await acquireLockOrFindHolder(context, 'shop', ID, 'ana')]).toEqual([
-      undefined,
-      undefined,
-    ]);
+    expect([
+      await findLockHolder(context, 'shop'),
+      await acquireLockOrFindHolder(context, 'shop', OPERATION_ID, 'ana'),
+    ]).toEqual([undefined, undefined]);
   });
   test('the first of two concurrent requests gets the application’s lock', async () => {
     let isDone = false;
     const of = world((point) => {
       if (isDone || point !== 'append') return;
       isDone = true;
-      of.held(ID);
+      of.held(OPERATION_ID);
     });
-    expect((await acquireLockOrFindHolder(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
-    expect([isDone, of.started()]).toEqual([true, [ID]]);
+    expect((await acquireLockOrFindHolder(of.context, 'shop', OTHER, 'bo'))?.id).toBe(OPERATION_ID);
+    expect([isDone, of.started()]).toEqual([true, [OPERATION_ID]]);
   });
   test('a request is locked and recorded before its execution starts', async () => {
     const { request, started, ledger } = world();
-    ledger.streams.set(ledger.op(ID), (ledger.streams.get(ledger.op(ID)) ?? []).slice(0, 1));
+    ledger.streams.set(ledger.op(OPERATION_ID), (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).slice(0, 1));
     const order: unknown[] = [];
     fakeAws({
       StartExecution: () => {
-        order.push(started(), (ledger.streams.get(ledger.op(ID)) ?? []).at(-1)?.event.type);
+        order.push(started(), (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).at(-1)?.event.type);
         return {};
       },
     });
-    expect([await request(ID), await request(ID)]).toEqual([{ kind: 'started' }, { kind: 'started' }]);
-    expect(order.slice(0, 2)).toEqual([[ID], 'operation-requested']);
-    expect((ledger.streams.get(ledger.op(ID)) ?? []).map(({ event }) => event.type)).toEqual([
+    expect([await request(OPERATION_ID), await request(OPERATION_ID)]).toEqual([
+      { kind: 'started' },
+      { kind: 'started' },
+    ]);
+    expect(order.slice(0, 2)).toEqual([[OPERATION_ID], 'operation-requested']);
+    expect((ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).map(({ event }) => event.type)).toEqual([
       'operation-drafted',
       'operation-requested',
     ]);
@@ -295,7 +303,9 @@ describe('the lock of an application', () => {
     const { request, ledger, context } = world((point) => {
       if (isChanged || point !== 'append') return;
       isChanged = true;
-      const choices = [{ choice: 'proposed', plan: lost.plan, planHash: 'another', facts: lost.facts }] as const;
+      const choices = [
+        { choice: 'proposed', plan: FORCED_PROMOTE.plan, planHash: 'another', facts: FORCED_PROMOTE.facts },
+      ] as const;
       ledger.put(ledger.op(OTHER), { type: 'draft-seen-again', by: 'muster', data: { choices, isNews: true } });
     });
     const calls = fakeAws({ StartExecution: {} });
@@ -305,18 +315,18 @@ describe('the lock of an application', () => {
   });
   test('a request is refused while another operation holds the lock', async () => {
     const { request, held } = world();
-    held(ID);
+    held(OPERATION_ID);
     const calls = fakeAws({ StartExecution: {} });
     expect(await request(OTHER)).toMatchObject({
       kind: 'refused',
       refusal: { code: 'already-running' },
-      lockHolderId: ID,
+      lockHolderId: OPERATION_ID,
     });
     expect(calls).toEqual([]);
   });
   test('a request is refused if its execution has already ended', async () => {
-    fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } });
-    expect(await world().request(ID)).toMatchObject({ kind: 'refused', refusal: { code: 'draft-gone' } });
+    fakeAws({ StartExecution: clientError('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } });
+    expect(await world().request(OPERATION_ID)).toMatchObject({ kind: 'refused', refusal: { code: 'draft-gone' } });
   });
   test.each<[Partial<RequestInput>, object]>([
     [{ requester: 'bo' }, { refusal: { code: 'not-your-dialog' } }],
@@ -338,13 +348,13 @@ describe('the lock of an application', () => {
   });
   test('the lock holder’s execution is restarted only if its operation was requested', async () => {
     const { context, held } = world();
-    held(ID);
+    held(OPERATION_ID);
     const calls = fakeAws({ StartExecution: {} });
     const holder = await findLockHolder(context, 'shop');
     if (holder === undefined) throw new Error('it is held');
     await ensureLockHolderExecution(context, { ...holder, request: { ...holder.request, requestedAt: undefined } });
     expect(calls).toEqual([]);
     await ensureLockHolderExecution(context, holder);
-    expect(inputsOf(calls, 'StartExecution')).toMatchObject([{ name: ID }]);
+    expect(listInputs(calls, 'StartExecution')).toMatchObject([{ name: OPERATION_ID }]);
   });
 });

@@ -4,9 +4,9 @@ import { updateEntrance } from '../../../core/features/watch/entrances.ts';
 import { ENTRANCE_PLACES, type EntranceHealth } from '../../../core/plan/health/entrance-health.ts';
 import { checkEntrance } from '../../../lambdas/features/watch/check-entrance.ts';
 import { listEntranceObjections } from '../../../lambdas/steps/gate/entrances.ts';
-import { planned, shop } from '../../core/fixture.ts';
-import { withApi } from '../entrances-fixture.ts';
-import { contextOf } from '../steps/fixture.ts';
+import { buildPlanAndFacts, getShop } from '../../core/fixture.ts';
+import { withApiEntrance } from '../entrances-fixture.ts';
+import { buildStepContext } from '../steps/fixture.ts';
 import { type Cell, doesServeUsers, isLikeMissingWriter, listFaults, type Outcome } from './answer-table.ts';
 import { countChecks, getStatus, runInWorld, type Shape, type World } from './answer-world.ts';
 
@@ -36,13 +36,13 @@ function judge(world: World, side: Side, health: readonly EntranceHealth[], isMo
 /** Like `playShape`, but the answers are those of a further entrance, while the main one works. */
 export async function playEntrance(shape: Shape): Promise<readonly Cell[]> {
   const verify = {
-    ...shop().verify,
+    ...getShop().verify,
     resolvers: ['127.0.0.1'],
     regionHeader: 'x-region',
     needsWriter: shape.needsWriter,
   };
-  const app = withApi({ ...shop(), verify });
-  const context = contextOf('preflight', 100, { app, from: planned('healthy', { app }) });
+  const app = withApiEntrance({ ...getShop(), verify });
+  const context = buildStepContext('preflight', 100, { app, from: buildPlanAndFacts('healthy', { app }) });
   const healthy: World = { shape, app: listEntranceApps(app)[0] ?? app, home: '200 app', standby: '200 app' };
   const goodDay = await watch(healthy, []);
   const cells: Cell[] = [];

@@ -4,8 +4,8 @@ import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
 import { getBatchedAuroraReader } from '../../../lambdas/data/aurora-global/batched-reader.ts';
 import { createFleetClients } from '../../../lambdas/plan/fleet.ts';
-import { shop } from '../../core/fixture.ts';
-import { type Call, fakeAws, inputsOf, namesOf, silence } from '../aws.ts';
+import { getShop } from '../../core/fixture.ts';
+import { type FakeAwsCall, fakeAws, listCallNames, listInputs, timeoutError } from '../aws.ts';
 
 const REACH = getClientOptions({}, STANDARD_RETRY);
 const NOW_MS = Date.parse('2026-11-20T03:00:00Z');
@@ -32,7 +32,7 @@ test('100 databases are read with three paginated RDS list calls', async () => {
   expect((await globals).map((one) => one?.status)).toEqual([...ids(100).map((id) => `status of ${id}`), undefined]);
   expect(clusters[7]).toMatchObject({ ok: true, value: { arn: arnOf('app7'), instances: [{ id: 'app7-1' }] } });
   expect(clusters[99]).toMatchObject({ ok: false, failure: { text: expect.stringContaining('app99') } });
-  expect(namesOf(calls).sort()).toEqual([
+  expect(listCallNames(calls).sort()).toEqual([
     'us-west-2 DescribeDBClusters',
     'us-west-2 DescribeDBInstances',
     'us-west-2 DescribeGlobalClusters',
@@ -83,13 +83,13 @@ test('ECS services are read in batches of ten, and a missing one does not fail t
       );
     }),
   );
-  expect(inputsOf(calls, 'DescribeServices').map(({ services }) => (services as string[]).length)).toEqual([10, 2]);
+  expect(listInputs(calls, 'DescribeServices').map(({ services }) => (services as string[]).length)).toEqual([10, 2]);
   expect(seen[2]).toMatchObject({ ok: true, value: { name: 'app2!', running: 1, desired: 2 } });
   expect(seen[3]).toMatchObject({ ok: false, failure: { text: expect.stringContaining('app3') } });
 });
 
 test('a failed list call fails the read of every database in the batch', async () => {
-  fakeAws({ DescribeGlobalClusters: silence() });
+  fakeAws({ DescribeGlobalClusters: timeoutError() });
   const client = getBatchedAuroraReader('us-west-2', REACH, new Map());
   const seen = await Promise.all(ids(2).map((id) => tryCall(client.readGlobalCluster(id))));
   expect(seen.map((one) => one.ok)).toEqual([false, false]);
@@ -100,7 +100,7 @@ test('batched reads distinguish same-named resources in different accounts, regi
   const running = (count: number) => ({ status: 'ACTIVE', serviceName: 'web', desiredCount: 2, runningCount: count });
   let count = 0;
   const calls = fakeAws({
-    DescribeGlobalClusters: (_: never, { region }: Call) => {
+    DescribeGlobalClusters: (_: never, { region }: FakeAwsCall) => {
       count += 1;
       return { GlobalClusters: [{ GlobalClusterIdentifier: 'shop', Status: `${region} ${count}` }] };
     },
@@ -115,7 +115,7 @@ test('batched reads distinguish same-named resources in different accounts, regi
     ['us-east-1', REACH],
   ] as const;
   const seen = await Promise.all(
-    places.map(([region, reach]) => clients.getDatabaseClient(shop()).observeMembers(region, reach)),
+    places.map(([region, reach]) => clients.getDatabaseClient(getShop()).observeMembers(region, reach)),
   );
   expect(new Set(seen.map((one) => one?.status)).size).toBe(3);
   const capacity = { min: 1, desired: 2, max: 3 };

@@ -16,8 +16,8 @@ import { findRotationObstacle } from '../../../core/steps/set-rotation/obstacle.
 import { createTimeoutError } from '../../../lambdas/base/errors.ts';
 import { setEndpointHistorySource } from '../../../lambdas/plan/endpoint-history.ts';
 import { HealthObserver } from '../../../lambdas/plan/health-observer.ts';
-import { shop } from '../../core/fixture.ts';
-import { HOME, placementOf, STANDBY } from '../../core/placements.ts';
+import { getShop } from '../../core/fixture.ts';
+import { buildPlacement, HOME, STANDBY } from '../../core/placements.ts';
 
 const { send, readTargets } = vi.hoisted(() => ({ send: vi.fn(), readTargets: vi.fn() }));
 vi.mock('../../../lambdas/aws/web.ts', () => ({
@@ -41,10 +41,10 @@ interface World {
 
 async function observe(world: World) {
   const { routedTo = 'home', standbyTargets = ['healthy', 'healthy'] } = world;
-  const { traffic, verify } = shop();
+  const { traffic, verify } = getShop();
   const app = world.hasNoFront
-    ? shop()
-    : { ...shop(), verify: { ...verify, healthUrl: 'https://cdn.example.com/healthz' } };
+    ? getShop()
+    : { ...getShop(), verify: { ...verify, healthUrl: 'https://cdn.example.com/healthz' } };
   send.mockReset().mockImplementation(async (_method, _url, host: string) => {
     const answer =
       { [traffic.home.target]: world.home, [traffic.standby.target]: world.standby ?? world.home }[host] ?? world.name;
@@ -64,7 +64,7 @@ async function observe(world: World) {
     health.observeRegion('home'),
     health.observeRegion('standby'),
   ]);
-  const base = placementOf(world.areHomeApisSilent ? { home: 'lost' } : {});
+  const base = buildPlacement(world.areHomeApisSilent ? { home: 'lost' } : {});
   const { at } = base;
   const placement: Placement = {
     ...base,
@@ -198,12 +198,11 @@ test('target health fails if any service has no healthy target, and is otherwise
 });
 
 test('a health URL’s earlier success is remembered during an outage, for that URL only', () => {
-  const outage = { placement: placementOf({ home: 'lost' }), lostSince: {} };
+  const outage = { placement: buildPlacement({ home: 'lost' }), lostSince: {} };
   expect(['a', 'b'].map((url) => hasUrlEverPassed({ ...outage, passedUrl: 'a' }, url))).toEqual([true, false]);
-  expect([outage, { ...outage, placement: placementOf({}) }].map((record) => hasUrlEverPassed(record, 'a'))).toEqual([
-    false,
-    true,
-  ]);
+  expect([outage, { ...outage, placement: buildPlacement({}) }].map((record) => hasUrlEverPassed(record, 'a'))).toEqual(
+    [false, true],
+  );
 });
 
 test.each(['healthy', 'unused'])(
@@ -224,6 +223,6 @@ test('HTTP 429 fails, and says that the limit may hit Muster alone', async () =>
     value: { result: 'failing', detail: 'HTTP 429 (a rate limit may hit Muster alone: allow bursts)' },
   });
   send.mockResolvedValueOnce({ status: 200 });
-  const { detail } = await new HealthObserver(shop(), { timeout_ms: 3_000, checkCount: 10 }).probeHome();
+  const { detail } = await new HealthObserver(getShop(), { timeout_ms: 3_000, checkCount: 10 }).probeHome();
   expect(detail).toBe('1 of 10 checks pass, others get HTTP 429 (a rate limit may hit Muster alone: allow bursts)');
 });

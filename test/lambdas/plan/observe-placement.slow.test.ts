@@ -15,9 +15,9 @@ import { observePlacement } from '../../../lambdas/plan/observe-placement.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { openPort, type Port } from '../../../simulator/aws/port.ts';
 import { ANA } from '../../../simulator/aws/test/wire/sdk-client.ts';
-import { bareWorld } from '../../sandbox/world/bare-world.ts';
-import { buildShape, type Word } from '../../sim/stories/shape.ts';
-import { connect, net } from '../web.ts';
+import { createBareWorld } from '../../sandbox/world/bare-world.ts';
+import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
 
 vi.mock('../../../lambdas/drivers/invoke.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
@@ -36,7 +36,7 @@ vi.mock('../../../lambdas/base/wait-budget.ts', async (importOriginal) => ({
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
 const [HOME_IP, STANDBY_IP] = ['198.51.100.1', '203.0.113.1'];
 const STANDBY_ARN = `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-b`;
-type Bare = ReturnType<typeof bareWorld>;
+type Bare = ReturnType<typeof createBareWorld>;
 type Change = (bare: Bare, rds: RDSClient) => unknown;
 
 /** Clients for best-effort calls are not cached, so each test's calls reach its own port. */
@@ -59,9 +59,9 @@ beforeEach(async () => {
   });
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIDEXAMPLE');
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'secret');
-  connect();
-  net.resolve = (_, name) => [name === bare.shop.config.traffic.standby.target ? STANDBY_IP : HOME_IP];
-  net.ask = () => ({ status: 200, headers: { server: 'nginx' } });
+  stubNetwork();
+  fakeNetwork.resolve = (_, name) => [name === bare.shop.config.traffic.standby.target ? STANDBY_IP : HOME_IP];
+  fakeNetwork.ask = () => ({ status: 200, headers: { server: 'nginx' } });
 });
 afterEach(async () => {
   vi.restoreAllMocks();
@@ -86,7 +86,7 @@ const detach: Change = (_, rds) =>
   rds.send(new RemoveFromGlobalClusterCommand({ GlobalClusterIdentifier: 'shop', DbClusterIdentifier: STANDBY_ARN }));
 const promoteReplica: Change = (_, rds) => rds.send(new PromoteReadReplicaCommand({ DBInstanceIdentifier: 'shop-b' }));
 const refuseAtHome: Change = () => {
-  net.ask = ({ host }) => ({ status: host === HOME_IP ? 403 : 200 });
+  fakeNetwork.ask = ({ host }) => ({ status: host === HOME_IP ? 403 : 200 });
 };
 const failHome: Change = ({ shop }) => shop.services.rds.setInstanceStatuses(HOME, 'shop-a', 'failed');
 const deleteHomeInstances: Change = async ({ options }) => {
@@ -103,7 +103,7 @@ const removeHome: Change = ({ options }) =>
     }),
   );
 
-test.each<[string, readonly Word[], readonly Change[], fact: string, SeedChanges?]>([
+test.each<[string, readonly ShapeWord[], readonly Change[], fact: string, SeedChanges?]>([
   ['a healthy account', ['aurora', 'ecs', 'worker'], [], '"running":6'],
   ['failed instances at home', ['aurora', 'asg'], [failOver, failHome], '"failure":"no instance of shop-a'],
   ['a headless home', ['aurora', 'ecs'], [failOver, deleteHomeInstances], '"isHeadless":true'],
@@ -124,7 +124,7 @@ test.each<[string, readonly Word[], readonly Change[], fact: string, SeedChanges
   ['a promoted replica', ['replica', 'ecs'], [promoteReplica], '"hasNoFollower":true'],
   ['a service that a tool manages', ['no-db', 'fn'], [], '"managedBy":"Argo CD"'],
 ])('the watch and the status build the same placement of %s', async (_, words, changes, fact, seed = {}) => {
-  bare = bareWorld(seed, () => buildShape([...words, 'record'], ['no-db', 'no-compute', 'record']));
+  bare = createBareWorld(seed, () => buildShape([...words, 'record'], ['no-db', 'no-compute', 'record']));
   for (const change of changes) {
     await change(bare, new RDSClient(bare.options(STANDBY)));
     await bare.pass(3_600);

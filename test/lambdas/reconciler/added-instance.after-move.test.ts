@@ -3,36 +3,36 @@ import type { PlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Note } from '../../../core/engine/runner/notes.ts';
 import { addInstanceAfterMove } from '../../../lambdas/reconciler/added-instance.ts';
 import { createGuard, type Guard } from '../../../lambdas/steps/guard.ts';
-import { ID, STANDBY, timed } from '../../core/fixture.ts';
-import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
-import { ended } from '../steps/fixture.ts';
-import { found, type Timed } from './found.ts';
-import { approvals, approvedBy, at_ms, end, lost, noReturn } from './operations.ts';
+import { eventAt, OPERATION_ID, STANDBY } from '../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../aws.ts';
+import { stepDone } from '../steps/fixture.ts';
+import { APPROVING_VOTES, approvedAt, FORCED_PROMOTE, noReturnAt, operationEnded, timeAt_ms } from './operations.ts';
+import { setUpReconciler, type TimedEvent } from './set-up-reconciler.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const instance = 'shop-usw2-muster';
 const INSTANCE: PlannedInstance = { id: instance, cluster: 'shop-usw2', class: 'db.r6g.xlarge', when: 'after-move' };
 const REQUESTED: Note = { kind: 'instance-requested', instance, class: INSTANCE.class };
-const MOVING = [...approvedBy(60), noReturn(80)];
-const MOVED = [...MOVING, ended('verify', 300), end('succeeded', 400)];
+const MOVING = [...approvedAt(60), noReturnAt(80)];
+const MOVED = [...MOVING, stepDone('verify', 300), operationEnded('succeeded', 400)];
 
-const withNotes = (...notes: Note[]): readonly Timed[] => [
+const withNotes = (...notes: Note[]): readonly TimedEvent[] => [
   ...MOVED,
   ...notes.map((note) =>
-    timed({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'promote-database', note } }, 450),
+    eventAt({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'promote-database', note } }, 450),
   ),
 ];
 
 interface Setting {
-  readonly events?: readonly Timed[];
+  readonly events?: readonly TimedEvent[];
   readonly at_s?: number;
   readonly when?: PlannedInstance['when'];
   /** Of the added instance. Left out if there is none. */
   readonly status?: string;
   readonly writer?: string;
   readonly refusal?: Awaited<ReturnType<Guard['check']>>;
-  readonly answers?: Readonly<Record<string, Answer>>;
+  readonly answers?: Readonly<Record<string, FakeAwsAnswer>>;
 }
 
 async function reconcile({
@@ -44,10 +44,13 @@ async function reconcile({
   refusal,
   answers,
 }: Setting) {
-  const { database } = lost.plan;
+  const { database } = FORCED_PROMOTE.plan;
   if (database.method === 'none') throw new Error('shop has a database');
-  const plan = { ...lost.plan, database: { ...database, addInstance: { ...INSTANCE, when } } };
-  const { world, watch, told } = await found(events, 500, approvals, { plan, facts: lost.facts });
+  const plan = { ...FORCED_PROMOTE.plan, database: { ...database, addInstance: { ...INSTANCE, when } } };
+  const { world, watch, listNewEvents } = await setUpReconciler(events, 500, APPROVING_VOTES, {
+    plan,
+    facts: FORCED_PROMOTE.facts,
+  });
   const DBClusterMembers = [{ DBInstanceIdentifier: writer, IsClusterWriter: true }];
   const calls = fakeAws({
     DescribeDBClusters: { DBClusters: [{ DBClusterArn: 'arn', Engine: 'aurora-postgresql', DBClusterMembers }] },
@@ -56,28 +59,28 @@ async function reconcile({
     ...answers,
   });
   const check = vi.fn(async () => refusal);
-  await addInstanceAfterMove(watch, { ...world, now_ms: at_ms(at_s) }, { ...createGuard(world, watch), check });
-  const notes = told().flatMap((event) => (event.type === 'step-noted' ? [event.data.note] : []));
-  return { created: inputsOf(calls, 'CreateDBInstance'), notes, check };
+  await addInstanceAfterMove(watch, { ...world, now_ms: timeAt_ms(at_s) }, { ...createGuard(world, watch), check });
+  const notes = listNewEvents().flatMap((event) => (event.type === 'step-noted' ? [event.data.note] : []));
+  return { created: listInputs(calls, 'CreateDBInstance'), notes, check };
 }
 
 test('adds a database instance to an undersized standby after the move is verified', async () => {
   const { created, notes, check } = await reconcile({ at_s: 300 + 15 * 60 });
   expect(created).toMatchObject([
-    { DBInstanceIdentifier: instance, DBInstanceClass: INSTANCE.class, Tags: [{ Value: ID }] },
+    { DBInstanceIdentifier: instance, DBInstanceClass: INSTANCE.class, Tags: [{ Value: OPERATION_ID }] },
   ]);
   expect(notes).toEqual([REQUESTED]);
   expect(check).toHaveBeenCalledWith({ kind: 'keep-capacity', region: STANDBY });
 });
 
 test.each<[string, Setting]>([
-  ['without a move', { events: [end('declined', 50)] }],
+  ['without a move', { events: [operationEnded('declined', 50)] }],
   ['before the move is verified', { events: MOVING }],
   ['if the plan needed it before the move', { when: 'before-move' }],
   ['more than a day later', { at_s: 301 + 24 * 3_600 }],
   ['once it was ready', { events: withNotes(REQUESTED, { kind: 'instance-ready', instance, commands: [] }) }],
   ['once it was lost', { events: withNotes(REQUESTED, { kind: 'instance-lost', instance, status: 'deleting' }) }],
-  ['while RDS is silent', { answers: { DescribeDBClusters: silence() } }],
+  ['while RDS is silent', { answers: { DescribeDBClusters: timeoutError() } }],
   ['while the guard refuses', { refusal: { code: 'failing', says: 'no' } }],
   ['while it starts', { events: withNotes(REQUESTED), status: 'creating' }],
   ['while an earlier one is being deleted', { status: 'deleting' }],
@@ -96,12 +99,12 @@ test.each<[string, Setting, Note]>([
 });
 
 test.each([
-  ['a lasting refusal at once', no('InstanceQuotaExceeded'), 60, ['InstanceQuotaExceeded']],
-  ['no busy cluster at first', no('InvalidDBClusterStateFault'), 899, []],
-  ['no timeout at first', silence(), 899, []],
-  ['no name conflict at first', no('DBInstanceAlreadyExists'), 899, []],
-  ['a busy cluster after 15 minutes', no('InvalidDBClusterStateFault'), 900, ['InvalidDBClusterStateFault']],
-  ['a name conflict after 15 minutes', no('DBInstanceAlreadyExists'), 900, ['DBInstanceAlreadyExists']],
+  ['a lasting refusal at once', clientError('InstanceQuotaExceeded'), 60, ['InstanceQuotaExceeded']],
+  ['no busy cluster at first', clientError('InvalidDBClusterStateFault'), 899, []],
+  ['no timeout at first', timeoutError(), 899, []],
+  ['no name conflict at first', clientError('DBInstanceAlreadyExists'), 899, []],
+  ['a busy cluster after 15 minutes', clientError('InvalidDBClusterStateFault'), 900, ['InvalidDBClusterStateFault']],
+  ['a name conflict after 15 minutes', clientError('DBInstanceAlreadyExists'), 900, ['DBInstanceAlreadyExists']],
 ])('when adding an instance fails, Muster reports %s', async (_, CreateDBInstance, waited_s, codes) => {
   const setting = { events: withNotes(REQUESTED), at_s: 300 + waited_s, answers: { CreateDBInstance } };
   expect((await reconcile(setting)).notes).toMatchObject(codes.map((code) => ({ kind: 'instance-refused', code })));
@@ -109,6 +112,6 @@ test.each([
 
 test('retries a refused CreateDBInstance without reporting a later timeout', async () => {
   const events = withNotes(REQUESTED, { kind: 'instance-refused', instance, code: 'InstanceQuotaExceeded', says: '' });
-  const result = await reconcile({ events, at_s: 2_000, answers: { CreateDBInstance: silence() } });
+  const result = await reconcile({ events, at_s: 2_000, answers: { CreateDBInstance: timeoutError() } });
   expect(result).toMatchObject({ created: [{ DBInstanceIdentifier: instance }], notes: [] });
 });

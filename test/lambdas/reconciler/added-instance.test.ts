@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { deleteAddedInstance } from '../../../lambdas/reconciler/added-instance.ts';
-import { shop } from '../../core/fixture.ts';
+import { getShop } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -22,6 +22,6 @@ test.each([
     DescribeDBInstances: { DBInstances: [{ DBInstanceIdentifier: ID, ...instance }] },
     DeleteDBInstance,
   });
-  expect((await deleteAddedInstance(shop(), ID))?.code).toBe(code);
+  expect((await deleteAddedInstance(getShop(), ID))?.code).toBe(code);
   expect(DeleteDBInstance).toHaveBeenCalledTimes(deletions);
 });

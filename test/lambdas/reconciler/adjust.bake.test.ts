@@ -4,19 +4,22 @@ import { describeGuardRefusal } from '../../../core/reconciler/divergence.ts';
 import { findDueScaleIn } from '../../../core/reconciler/due.ts';
 import { endBake } from '../../../lambdas/reconciler/adjust.ts';
 import { closeStandbyListener } from '../../../lambdas/reconciler/close-standby-listener.ts';
-import { resource } from '../../core/acts.ts';
-import { approvedOperation, HOME, later, planned, STANDBY, shop } from '../../core/fixture.ts';
-import { AT_HOME, AWAY, placed, type Where, withWorkers } from '../../core/placed.ts';
-import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
-import { place } from '../place.ts';
-import { acted, ended } from '../steps/fixture.ts';
-import { found, type Timed } from './found.ts';
-import { at_ms, end, noReturn, operationWith, prewarmed, undone } from './operations.ts';
+import { parseResource } from '../../core/acts.ts';
+import { approvedOperation, buildPlanAndFacts, getShop, HOME, STANDBY, timeAt } from '../../core/fixture.ts';
+import { AT_HOME, AWAY, buildWorkloadPlacement, type WorkloadScene, withWorkers } from '../../core/placed.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../aws.ts';
+import { stepActing, stepDone } from '../steps/fixture.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { buildOperation, noReturnAt, operationEnded, prewarmed, timeAt_ms, undone } from './operations.ts';
+import { setUpReconciler, type TimedEvent } from './set-up-reconciler.ts';
 
 /** The side that a planned move left keeps its capacity for 30 minutes. */
 afterEach(() => vi.restoreAllMocks());
 
-const MOVED = approvedOperation([ended('verify', 390), end('succeeded', 400)], planned('healthy'));
+const MOVED = approvedOperation(
+  [stepDone('verify', 390), operationEnded('succeeded', 400)],
+  buildPlanAndFacts('healthy'),
+);
 const running = (desiredCount: number) => (input: { services: string[] }) => ({
   services: input.services.map((serviceName) => ({ serviceName, status: 'ACTIVE', desiredCount, runningCount: 6 })),
 });
@@ -31,18 +34,23 @@ const ANSWERS = {
 /** The reconciler comes by so many minutes after the end of the move. */
 async function minute(
   minutes: number,
-  answers: Readonly<Record<string, Answer>> = {},
+  answers: Readonly<Record<string, FakeAwsAnswer>> = {},
   isTaken = false,
-  where: Where = AWAY,
+  where: WorkloadScene = AWAY,
 ) {
-  place(where);
+  stubPlacement(where);
   const calls = fakeAws({ ...ANSWERS, ...answers });
-  const { run, watch, told, taken } = await found([], 400 + minutes * 60);
-  if (isTaken) taken();
+  const { run, watch, listNewEvents, takeLock } = await setUpReconciler([], 400 + minutes * 60);
+  if (isTaken) takeLock();
   await run(endBake, { operations: [MOVED], app: { ...withWorkers(watch.app), bake_minutes: 30 } });
-  const set = inputsOf(calls, 'UpdateService').map(({ service, desiredCount }) => `${service} ${desiredCount}`);
+  const set = listInputs(calls, 'UpdateService').map(({ service, desiredCount }) => `${service} ${desiredCount}`);
   const regions = new Set(calls.map(({ region }) => region));
-  return { calls: calls.length, regions: [...regions], set: set.toSorted(), told: told().map(({ data }) => data) };
+  return {
+    calls: calls.length,
+    regions: [...regions],
+    set: set.toSorted(),
+    told: listNewEvents().map(({ data }) => data),
+  };
 }
 
 test('scales the old region down to idle when the bake time ends', async () => {
@@ -57,7 +65,7 @@ test('the scale-in after the bake time never raises capacity that an operator lo
   expect((await minute(30, { DescribeServices: running(0) })).set).not.toContain('web 1');
 });
 
-test.each<[string, Where]>([
+test.each<[string, WorkloadScene]>([
   ['moved', AT_HOME],
   ['no-follower', { ...AWAY, hasNoFollower: true }],
   ['users-there', { ...AWAY, users: [HOME, 'us-west-2'] }],
@@ -70,17 +78,17 @@ test.each<[string, Where]>([
 });
 
 test('advises a manual scale-in when the old region has no database replica', async () => {
-  const where: Where = { ...AWAY, hasNoFollower: true };
+  const where: WorkloadScene = { ...AWAY, hasNoFollower: true };
   const [data] = (await minute(30, {}, false, where)).told;
-  const scaledIn = { ...(data as EventData['side-scaled-in']), at: later(2_200) };
+  const scaledIn = { ...(data as EventData['side-scaled-in']), at: timeAt(2_200) };
   const refused = { ...MOVED, home: { ...MOVED.home, scaledIn } };
   const facts = {
     app: withWorkers(),
-    placement: placed(where),
+    placement: buildWorkloadPlacement(where),
     intentHolder: refused,
     otherRunningOperation: undefined,
   };
-  expect(describeGuardRefusal(refused, facts, at_ms(3_000))).toEqual({
+  expect(describeGuardRefusal(refused, facts, timeAt_ms(3_000))).toEqual({
     cause: 'refused',
     command: '/dr status shop',
     says: 'shop keeps its capacity in us-east-1 (ecs web, ecs orders), because no database in us-east-1 follows the writer. If you do not need that capacity, lower it yourself.',
@@ -91,9 +99,9 @@ test('skips the scale-in after the bake time when a newer operation has the lock
   expect(await minute(30, {}, true)).toMatchObject({ set: [], told: [] });
 });
 
-test.each<[string, Readonly<Record<string, Answer>>, string]>([
-  ['gives no answer', { DescribeServices: silence() }, 'silent'],
-  ['refuses the change', { UpdateService: no('AccessDeniedException') }, 'AccessDeniedException'],
+test.each<[string, Readonly<Record<string, FakeAwsAnswer>>, string]>([
+  ['gives no answer', { DescribeServices: timeoutError() }, 'silent'],
+  ['refuses the change', { UpdateService: clientError('AccessDeniedException') }, 'AccessDeniedException'],
 ])('a service that %s is reported as not scaled in after the bake', async (_, answers, code) => {
   const { told } = await minute(30, answers);
   expect(told).toMatchObject([{ region: HOME, done: [], left: [{ why: { code } }, { why: { code } }] }]);
@@ -106,29 +114,29 @@ test.each([
   'restores the standby’s maintenance page after a failback unless users are still there: %j',
   async (where, times) => {
     const page = { Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503', MessageBody: 'Back soon' } };
-    const opened = acted('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
+    const opened = stepActing('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
       resource: { kind: 'listener', name: 'l' },
       region: STANDBY,
       before: 'fixed-response 503',
       after: 'forward to g',
       listenerAction: page,
     });
-    const { run, watch } = await found([opened], 400 + 30 * 60);
+    const { run, watch } = await setUpReconciler([opened], 400 + 30 * 60);
     const signIn = { Type: 'authenticate-cognito', Order: 1 };
     const DescribeListeners = { Listeners: [{ DefaultActions: [signIn, { Type: 'forward', Order: 2 }] }] };
     const calls = fakeAws({ ...ANSWERS, DescribeListeners, ModifyListener: {} });
-    place(where);
+    stubPlacement(where);
     await run(endBake, {
       operations: [{ ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } }],
       app: { ...watch.app, bake_minutes: 30, listener: { arn: 'l', activeTargetGroupArn: 'g' } },
     });
-    expect(inputsOf(calls, 'ModifyListener')).toEqual(
+    expect(listInputs(calls, 'ModifyListener')).toEqual(
       Array(times).fill({ ListenerArn: 'l', DefaultActions: [signIn, { ...page, Order: 2 }] }),
     );
   },
 );
 
-test.each<[number, Where, number]>([
+test.each<[number, WorkloadScene, number]>([
   [30, AT_HOME, 1],
   [29, AT_HOME, 0],
   [30, { ...AT_HOME, users: [HOME, STANDBY] }, 0],
@@ -136,46 +144,52 @@ test.each<[number, Where, number]>([
 ])(
   'closes only the standby’s listener %i minutes after a failed failback, if home serves: %j',
   async (minutes, where, times) => {
-    const opened = acted('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
+    const opened = stepActing('switch-listener', { kind: 'forward-listener', listener: 'l', targetGroup: 'g' }, 300, {
       resource: { kind: 'listener', name: 'l' },
       region: STANDBY,
       before: 'fixed-response 503',
       after: 'forward to g',
       listenerAction: { Type: 'fixed-response' },
     });
-    const { run, watch, told } = await found([opened], 400 + minutes * 60);
+    const { run, watch, listNewEvents } = await setUpReconciler([opened], 400 + minutes * 60);
     const calls = fakeAws({
       DescribeListeners: { Listeners: [{ DefaultActions: [{ Type: 'forward' }] }] },
       ModifyListener: {},
     });
     const failed = approvedOperation(
-      [noReturn(100), ended('verify', 390, 'skipped'), end('failed', 400)],
-      planned('healthy'),
+      [noReturnAt(100), stepDone('verify', 390, 'skipped'), operationEnded('failed', 400)],
+      buildPlanAndFacts('healthy'),
     );
-    place(where);
+    stubPlacement(where);
     await run(closeStandbyListener, {
       operations: [{ ...failed, plan: { ...failed.plan, kind: 'failback', from: STANDBY, to: HOME } }],
       app: { ...watch.app, bake_minutes: 30, listener: { arn: 'l', activeTargetGroupArn: 'g' } },
     });
-    expect([inputsOf(calls, 'ModifyListener').length, told().length]).toEqual([times, times]);
+    expect([listInputs(calls, 'ModifyListener').length, listNewEvents().length]).toEqual([times, times]);
   },
 );
 
 test('delays the old region’s scale-in until a newer pre-warm is rolled back', () => {
   const failback = { ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } };
-  const expired = [prewarmed(500), end('expired', 2_300)];
-  const findDue = (events: readonly Timed[]) => findDueScaleIn([operationWith(events), failback], shop(), at_ms(9_000));
+  const expired = [prewarmed(500), operationEnded('expired', 2_300)];
+  const findDue = (events: readonly TimedEvent[]) =>
+    findDueScaleIn([buildOperation(events), failback], getShop(), timeAt_ms(9_000));
   expect(findDue(expired)).toBeUndefined();
   expect(findDue([...expired, undone([], 5_900)])).toBe(failback);
 });
 
 test('does not report a refused scale-in again while ECS is unreachable', async () => {
-  place(AWAY);
-  fakeAws({ ...ANSWERS, DescribeServices: silence() });
+  stubPlacement(AWAY);
+  fakeAws({ ...ANSWERS, DescribeServices: timeoutError() });
   const why = { code: 'moved', says: 'so it is' };
-  const left = ['ecs orders', 'ecs web'].map((name) => ({ resource: resource(name), region: HOME, value: {}, why }));
-  const refused = { ...MOVED, home: { ...MOVED.home, scaledIn: { region: HOME, done: [], left, at: later(4_000) } } };
-  const { run, told } = await found([], 9_000);
+  const left = ['ecs orders', 'ecs web'].map((name) => ({
+    resource: parseResource(name),
+    region: HOME,
+    value: {},
+    why,
+  }));
+  const refused = { ...MOVED, home: { ...MOVED.home, scaledIn: { region: HOME, done: [], left, at: timeAt(4_000) } } };
+  const { run, listNewEvents } = await setUpReconciler([], 9_000);
   await run(endBake, { operations: [refused] });
-  expect(told()).toEqual([]);
+  expect(listNewEvents()).toEqual([]);
 });

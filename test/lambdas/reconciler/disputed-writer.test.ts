@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { isWriterDisputedWithUsersHome } from '../../../lambdas/reconciler/disputed-writer.ts';
-import { HOME, STANDBY, shop } from '../../core/fixture.ts';
-import { AWAY, placed } from '../../core/placed.ts';
-import { type Call, fakeAws } from '../aws.ts';
+import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
+import { AWAY, buildWorkloadPlacement } from '../../core/placed.ts';
+import { type FakeAwsCall, fakeAws } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -15,7 +15,7 @@ test.each([
   'detects whether the regions disagree about the database writer: %s',
   async (_, users, writerInHomeView, SynchronizationStatus, isDisputed) => {
     fakeAws({
-      DescribeGlobalClusters: (_input: never, { region }: Call) => ({
+      DescribeGlobalClusters: (_input: never, { region }: FakeAwsCall) => ({
         GlobalClusters: [
           {
             Status: 'available',
@@ -28,7 +28,9 @@ test.each([
         ],
       }),
     });
-    expect(await isWriterDisputedWithUsersHome(shop(), placed({ ...AWAY, users: [users] }))).toBe(isDisputed);
+    expect(await isWriterDisputedWithUsersHome(getShop(), buildWorkloadPlacement({ ...AWAY, users: [users] }))).toBe(
+      isDisputed,
+    );
   },
 );
 
@@ -36,5 +38,7 @@ test('a home cluster left alone by a detach does not count as a second writer', 
   const home = { DBClusterArn: `arn:aws:rds:${HOME}:111122223333:cluster:shop`, IsWriter: true };
   const GlobalClusterMembers = [{ ...home, SynchronizationStatus: 'connected' }];
   fakeAws({ DescribeGlobalClusters: () => ({ GlobalClusters: [{ Status: 'available', GlobalClusterMembers }] }) });
-  expect(await isWriterDisputedWithUsersHome(shop(), placed({ ...AWAY, users: [HOME] }))).toBe(false);
+  expect(await isWriterDisputedWithUsersHome(getShop(), buildWorkloadPlacement({ ...AWAY, users: [HOME] }))).toBe(
+    false,
+  );
 });

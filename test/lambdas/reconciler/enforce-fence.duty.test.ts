@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { EventType } from '../../../core/engine/ledger/ledger.ts';
 import { enforceFence } from '../../../lambdas/reconciler/enforce-fence.ts';
-import { HOME, HOME_CLUSTER, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
-import { AT_HOME, AWAY, type Where, withWorkers } from '../../core/placed.ts';
-import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
-import { place } from '../place.ts';
-import { ended as stepEnded } from '../steps/fixture.ts';
-import { found } from './found.ts';
-import { approvedBy, end, fenceStep, lifted, noReturn } from './operations.ts';
+import { eventAt, getShop, HOME, HOME_CLUSTER, STANDBY_CLUSTER } from '../../core/fixture.ts';
+import { AT_HOME, AWAY, type WorkloadScene, withWorkers } from '../../core/placed.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../aws.ts';
+import { stepDone as stepEnded } from '../steps/fixture.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { approvedAt, fenceLiftedAt, fenceStepDone, noReturnAt, operationEnded } from './operations.ts';
+import { setUpReconciler } from './set-up-reconciler.ts';
 
 beforeEach(() => {
-  place(AWAY);
+  stubPlacement(AWAY);
 });
 afterEach(() => vi.restoreAllMocks());
 
@@ -26,96 +26,100 @@ const quiet = {
   DescribeScalableTargets: {},
 };
 const sets = { RegisterScalableTarget: {}, UpdateService: {}, DescribeScalingActivities: {} };
-const past = [...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)];
-const over = [...past, end('failed', 400)];
+const past = [...approvedAt(60), fenceStepDone('unreachable', 70), noReturnAt(80)];
+const over = [...past, operationEnded('failed', 400)];
 
 describe('enforceFence', () => {
   test('records each stop before it stops the resource', async () => {
-    const { run, types } = await found(past, 200);
+    const { run, listNewEventTypes } = await setUpReconciler(past, 200);
     const order: EventType[] = [];
     const calls = fakeAws({
       ...running,
       ...sets,
       UpdateService: () => {
-        order.push(...types());
+        order.push(...listNewEventTypes());
         return {};
       },
     });
     await run(enforceFence);
-    expect(inputsOf(calls, 'UpdateService')).toMatchObject([
+    expect(listInputs(calls, 'UpdateService')).toMatchObject([
       { service: 'web', desiredCount: 0 },
       { service: 'orders', desiredCount: 0 },
     ]);
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set(['us-east-1']));
     expect(order.slice(0, 2)).toEqual(['fence-acting', 'fence-acting']);
-    expect(types()).toEqual(['fence-acting', 'fence-acting', 'fence-observed']);
+    expect(listNewEventTypes()).toEqual(['fence-acting', 'fence-acting', 'fence-observed']);
   });
   test('stops nothing once a newer operation has the lock', async () => {
-    const { run, types, taken } = await found(past, 200);
+    const { run, listNewEventTypes, takeLock } = await setUpReconciler(past, 200);
     const calls = fakeAws({ ...running, ...sets });
-    taken();
+    takeLock();
     await run(enforceFence);
     expect(calls.filter(({ name }) => name in sets)).toEqual([]);
-    expect(types()).not.toContain('fence-observed');
+    expect(listNewEventTypes()).not.toContain('fence-observed');
   });
   test('touches nothing if a newer operation takes the lock while the changes are recorded', async () => {
-    const { run, types, taken, ledger } = await found(past, 200);
+    const { run, listNewEventTypes, takeLock, ledger } = await setUpReconciler(past, 200);
     const calls = fakeAws({ ...running, ...sets });
     const { append } = ledger;
     vi.spyOn(ledger, 'append').mockImplementationOnce((...args) => {
-      taken();
+      takeLock();
       return append(...args);
     });
     await run(enforceFence);
     expect(calls.filter(({ name }) => name in sets)).toEqual([]);
-    expect(types()).toEqual(['fence-acting', 'fence-acting']);
+    expect(listNewEventTypes()).toEqual(['fence-acting', 'fence-acting']);
   });
   test('enforces no fence before the point of no return or after it is lifted', async () => {
-    for (const events of [past.slice(0, 2), [...over, lifted(500)]]) {
-      const { run, types } = await found(events, 600);
+    for (const events of [past.slice(0, 2), [...over, fenceLiftedAt(500)]]) {
+      const { run, listNewEventTypes } = await setUpReconciler(events, 600);
       const calls = fakeAws({ ...running, ...sets });
       await run(enforceFence);
-      expect([calls, types()]).toEqual([[], []]);
+      expect([calls, listNewEventTypes()]).toEqual([[], []]);
     }
   });
   test.each([
     ['is left alone while the operation runs', past, []],
     ['is disabled after the operation has ended', over, [{ Name: 'nightly' }]],
   ])('a cron added to muster.yaml after the approval %s', async (_, events, disabled) => {
-    const { run } = await found(events, 600);
+    const { run } = await setUpReconciler(events, 600);
     const calls = fakeAws({ ...running, ...sets, DescribeRule: { State: 'ENABLED' }, DisableRule: {} });
     await run(enforceFence, { app: withWorkers() });
-    expect(inputsOf(calls, 'DisableRule')).toMatchObject(disabled);
+    expect(listInputs(calls, 'DisableRule')).toMatchObject(disabled);
   });
   test.each([
     ['is reported if it answers', 'apis-silent', 'unreachable', 'unknown'],
     ['stays unreachable if it does not answer', 'lost', 'unreachable', 'unreachable'],
     ['is taken to stay stopped if it was fenced', 'apis-silent', 'fenced', 'unreachable'],
   ] as const)('after the move, a home with silent APIs %s', async (_, home, before, fence) => {
-    const { run, ledger } = await found(
-      [...approvedBy(60), fenceStep(before, 70), noReturn(80), end('failed', 400)],
+    const { run, ledger } = await setUpReconciler(
+      [...approvedAt(60), fenceStepDone(before, 70), noReturnAt(80), operationEnded('failed', 400)],
       600,
     );
-    place({ ...AWAY, home });
-    fakeAws({ DescribeServices: silence(), DescribeScalableTargets: silence(), DescribeTargetHealth: silence() });
+    stubPlacement({ ...AWAY, home });
+    fakeAws({
+      DescribeServices: timeoutError(),
+      DescribeScalableTargets: timeoutError(),
+      DescribeTargetHealth: timeoutError(),
+    });
     const append = vi.spyOn(ledger, 'append');
     await run(enforceFence);
     expect(append.mock.settledResults).toMatchObject([{ value: { appended: { event: { data: { fence } } } } }]);
   });
   test('retries a failed stop without recording it twice', async () => {
-    const { run, runAgain, types } = await found(past, 200);
-    fakeAws({ ...running, RegisterScalableTarget: silence(), UpdateService: silence() });
+    const { run, runAgain, listNewEventTypes } = await setUpReconciler(past, 200);
+    fakeAws({ ...running, RegisterScalableTarget: timeoutError(), UpdateService: timeoutError() });
     await run(enforceFence);
     const calls = fakeAws({ ...running, ...sets });
     await runAgain(enforceFence);
-    expect(inputsOf(calls, 'UpdateService')).toHaveLength(2);
-    expect(types().filter((type) => type === 'fence-acting')).toHaveLength(2);
+    expect(listInputs(calls, 'UpdateService')).toHaveLength(2);
+    expect(listNewEventTypes().filter((type) => type === 'fence-acting')).toHaveLength(2);
   });
 
   const global = (
     writer: string | undefined,
     change: { synchronization?: string; status?: string; alone?: boolean } = {},
-  ): Answer => ({
+  ): FakeAwsAnswer => ({
     GlobalClusters: [
       {
         Status: change.status ?? 'available',
@@ -128,18 +132,18 @@ describe('enforceFence', () => {
     ],
   });
   /** `rds` is what the region says that the standby names as the writer. */
-  const keep = async (rds: Answer, where: Where = AWAY, events = over, home: object = running) => {
-    const of = await found(events, 600);
-    place(where);
+  const keep = async (rds: FakeAwsAnswer, where: WorkloadScene = AWAY, events = over, home: object = running) => {
+    const of = await setUpReconciler(events, 600);
+    stubPlacement(where);
     const calls = fakeAws({ ...home, ...sets, DescribeGlobalClusters: rds });
     await of.run(enforceFence);
-    return { ...of, stopped: inputsOf(calls, 'UpdateService').length, calls };
+    return { ...of, stopped: listInputs(calls, 'UpdateService').length, calls };
   };
   const homeWrites = global(HOME_CLUSTER);
 
   test('lifts the fence when both regions report home as the writer', async () => {
-    const { told, stopped, calls } = await keep(homeWrites, AT_HOME);
-    expect(told()).toMatchObject([
+    const { listNewEvents, stopped, calls } = await keep(homeWrites, AT_HOME);
+    expect(listNewEvents()).toMatchObject([
       { type: 'fence-lifted', data: { cause: 'home-writes', restores: true } },
       { type: 'home-restored' },
     ]);
@@ -147,38 +151,44 @@ describe('enforceFence', () => {
     expect(calls.filter(({ name }) => name === 'DescribeGlobalClusters').map(({ region }) => region)).toEqual([HOME]);
   });
   test('keeps the fence during the move while home is still the writer', async () => {
-    const { types, stopped } = await keep(homeWrites, AT_HOME, past);
-    expect([stopped, types().includes('fence-lifted')]).toEqual([2, false]);
+    const { listNewEventTypes, stopped } = await keep(homeWrites, AT_HOME, past);
+    expect([stopped, listNewEventTypes().includes('fence-lifted')]).toEqual([2, false]);
   });
-  test.each<[string, Answer]>([
-    ['does not answer', silence()],
+  test.each<[string, FakeAwsAnswer]>([
+    ['does not answer', timeoutError()],
     ['has another writer', global(STANDBY_CLUSTER)],
     ['has no writer', global(undefined)],
     ['is not available', global(HOME_CLUSTER, { status: 'failing-over' })],
-    ['has no global cluster', no('GlobalClusterNotFoundFault')],
+    ['has no global cluster', clientError('GlobalClusterNotFoundFault')],
   ])('neither lifts nor enforces the fence when RDS in the home region %s', async (_, home) => {
-    const { told, stopped } = await keep(home, AT_HOME);
+    const { listNewEvents, stopped } = await keep(home, AT_HOME);
     expect(stopped).toBe(0);
-    expect(told()).toMatchObject([{ type: 'fence-observed', data: { fence: 'unknown' } }]);
+    expect(listNewEvents()).toMatchObject([{ type: 'fence-observed', data: { fence: 'unknown' } }]);
   });
   test('with an unknown writer, stops home only if the database promotion completed', async () => {
     const unseen = { ...AWAY, writer: 'unknown' };
-    expect((await keep(silence(), unseen)).stopped).toBe(0);
-    expect((await keep(silence(), unseen, [...over, stepEnded('promote-database', 90)])).stopped).toBe(2);
+    expect((await keep(timeoutError(), unseen)).stopped).toBe(0);
+    expect((await keep(timeoutError(), unseen, [...over, stepEnded('promote-database', 90)])).stopped).toBe(2);
   });
   test('stops home when its detached cluster still claims to be the writer', async () => {
     expect((await keep(global(HOME_CLUSTER, { alone: true }), { ...AWAY, users: [HOME] })).stopped).toBe(2);
   });
 
   describe('an application without a database', () => {
-    const [home, away] = [AT_HOME, AWAY].map((where) => ({ ...where, writer: 'none' })) as [Where, Where];
-    const first = async (turns: readonly Where[], data = {}, answers: object = running) => {
+    const [home, away] = [AT_HOME, AWAY].map((where) => ({ ...where, writer: 'none' })) as [
+      WorkloadScene,
+      WorkloadScene,
+    ];
+    const first = async (turns: readonly WorkloadScene[], data = {}, answers: object = running) => {
       const led = stepEnded('switch-traffic', 300, 'adopted', { pinned: false, ...data });
-      const { run, types } = await found([...approvedBy(60), led, end('succeeded', 400)], 600);
-      place(...turns);
+      const { run, listNewEventTypes } = await setUpReconciler(
+        [...approvedAt(60), led, operationEnded('succeeded', 400)],
+        600,
+      );
+      stubPlacement(...turns);
       fakeAws({ ...answers, ...sets });
-      await run(enforceFence, { app: { ...shop(), database: { kind: 'none' } } });
-      return types()[0];
+      await run(enforceFence, { app: { ...getShop(), database: { kind: 'none' } } });
+      return listNewEventTypes()[0];
     };
     test('lifts the fence after two observations find all users at home', async () => {
       expect(await first([home])).toBe('fence-lifted');
@@ -197,34 +207,34 @@ describe('enforceFence', () => {
   });
   test('lifts the fence once home’s database replicates again and its tasks have stopped', async () => {
     const follows = global(STANDBY_CLUSTER, { synchronization: 'connected' });
-    expect((await keep(follows, AWAY, over, quiet)).told()).toMatchObject([
+    expect((await keep(follows, AWAY, over, quiet)).listNewEvents()).toMatchObject([
       { type: 'fence-lifted', data: { cause: 'rejoined', restores: false } },
     ]);
     expect((await keep(follows)).stopped).toBe(2);
     expect(
       (await keep(global(STANDBY_CLUSTER, { synchronization: 'pending-resync' }), AWAY, over, quiet))
-        .told()
+        .listNewEvents()
         .map(({ type }) => type),
     ).toEqual(['fence-observed']);
   });
   test('does not lift the fence when a newer operation has the lock', async () => {
-    const { run, types, taken } = await found(over, 600);
-    place(AT_HOME);
+    const { run, listNewEventTypes, takeLock } = await setUpReconciler(over, 600);
+    stubPlacement(AT_HOME);
     fakeAws({ ...running, DescribeGlobalClusters: homeWrites });
-    taken();
+    takeLock();
     await run(enforceFence);
-    expect(types()).toEqual([]);
+    expect(listNewEventTypes()).toEqual([]);
   });
   test('records an unreachable home region only once', async () => {
-    const { run, types } = await found(
+    const { run, listNewEventTypes } = await setUpReconciler(
       [
         ...past,
-        timed({ type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'unreachable', detail: '' } }, 90),
+        eventAt({ type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'unreachable', detail: '' } }, 90),
       ],
       200,
     );
     fakeAws({});
     await run(enforceFence);
-    expect(types()).toEqual([]);
+    expect(listNewEventTypes()).toEqual([]);
   });
 });

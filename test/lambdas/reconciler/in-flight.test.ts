@@ -4,10 +4,10 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { loadOperation } from '../../../lambdas/engine/ledger.ts';
 import type { MinutelyRunDependencies } from '../../../lambdas/engine/recent-operations.ts';
 import { isInFlight, recordInFlightCount } from '../../../lambdas/reconciler/in-flight.ts';
-import { ID, later, opening, planned } from '../../core/fixture.ts';
-import { memoryLedger } from '../memory-ledger.ts';
+import { buildPlanAndFacts, listRequestEvents, OPERATION_ID, timeAt } from '../../core/fixture.ts';
+import { createMemoryLedger } from '../memory-ledger.ts';
 
-const from = planned();
+const from = buildPlanAndFacts();
 const ENDED: NewEvent = {
   type: 'operation-ended',
   by: 'step:close',
@@ -16,16 +16,17 @@ const ENDED: NewEvent = {
 
 /** The operation's stream with its request, or without; and what the reconciler makes of `inFlight`. */
 function minutes({ isRequested = true } = {}) {
-  const ledger = memoryLedger({ now: () => later(0) });
-  const stream = ledger.op(ID);
-  for (const { event } of opening(from.plan, from.facts).slice(0, isRequested ? 2 : 1)) ledger.put(stream, event);
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
+  const stream = ledger.op(OPERATION_ID);
+  for (const { event } of listRequestEvents(from.plan, from.facts).slice(0, isRequested ? 2 : 1))
+    ledger.put(stream, event);
   const load = async (): Promise<Operation> => {
-    const operation = await loadOperation(ledger, ID);
+    const operation = await loadOperation(ledger, OPERATION_ID);
     if (operation === undefined) throw new Error('nothing was drafted');
     return operation;
   };
   const minute = async (inFlight: number): Promise<number> => {
-    await recordInFlightCount({ operations: [await load()], lockedAt: later(0) }, {
+    await recordInFlightCount({ operations: [await load()], lockedAt: timeAt(0) }, {
       ledger,
       inFlightCount: inFlight,
     } as unknown as MinutelyRunDependencies);

@@ -1,23 +1,23 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { retryRecordSetMove } from '../../../lambdas/reconciler/move-records-later.ts';
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
-import { shop } from '../../core/fixture.ts';
+import { getShop } from '../../core/fixture.ts';
 import { AT_HOME, AWAY } from '../../core/placed.ts';
-import { type Answer, fakeAws, inputsOf, namesOf, silence } from '../aws.ts';
-import { place } from '../place.ts';
-import { ended as stepEnded } from '../steps/fixture.ts';
+import { type FakeAwsAnswer, fakeAws, listCallNames, listInputs, timeoutError } from '../aws.ts';
+import { stepDone as stepEnded } from '../steps/fixture.ts';
 import { lifted as seenBackHome } from '../steps/promotion-events.ts';
-import { found } from './found.ts';
-import { approvedBy, end, fenceStep, lifted, noReturn } from './operations.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { approvedAt, fenceLiftedAt, fenceStepDone, noReturnAt, operationEnded } from './operations.ts';
+import { setUpReconciler } from './set-up-reconciler.ts';
 
 beforeEach(() => {
-  place({ ...AWAY, users: ['us-east-1'] });
+  stubPlacement({ ...AWAY, users: ['us-east-1'] });
 });
 afterEach(() => vi.restoreAllMocks());
 
-const { traffic } = shop();
-const app = { ...shop(), traffic: recordTraffic(traffic) };
-const primary = (target: string): Answer => ({
+const { traffic } = getShop();
+const app = { ...getShop(), traffic: recordTraffic(traffic) };
+const primary = (target: string): FakeAwsAnswer => ({
   ResourceRecordSets: [
     {
       Name: `${traffic.record}.`,
@@ -31,19 +31,19 @@ const primary = (target: string): Answer => ({
 });
 const WRITES = { ChangeResourceRecordSets: {} };
 const left = { pinned: false, recordsLeft: true };
-const past = [...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)];
-const promoted = [...past, stepEnded('switch-traffic', 300, 'adopted', left), end('succeeded', 400)];
+const past = [...approvedAt(60), fenceStepDone('unreachable', 70), noReturnAt(80)];
+const promoted = [...past, stepEnded('switch-traffic', 300, 'adopted', left), operationEnded('succeeded', 400)];
 
 describe('retryRecordSetMove', () => {
   test('applies a deferred DNS change once Route 53 answers', async () => {
-    const { run, told, types } = await found(promoted, 460);
+    const { run, listNewEvents, listNewEventTypes } = await setUpReconciler(promoted, 460);
     const calls = fakeAws({ ListResourceRecordSets: primary(traffic.home.target), ...WRITES });
     await run(retryRecordSetMove, { app });
-    expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject([
+    expect(listInputs(calls, 'ChangeResourceRecordSets')).toMatchObject([
       { ChangeBatch: { Changes: [{ ResourceRecordSet: { Failover: 'PRIMARY' } }] } },
     ]);
-    expect(JSON.stringify(inputsOf(calls, 'ChangeResourceRecordSets'))).not.toContain('HealthCheckId');
-    expect(told()).toMatchObject([
+    expect(JSON.stringify(listInputs(calls, 'ChangeResourceRecordSets'))).not.toContain('HealthCheckId');
+    expect(listNewEvents()).toMatchObject([
       {
         type: 'fence-acting',
         data: { change: { sets: [{ before: { AliasTarget: { EvaluateTargetHealth: true } } }] } },
@@ -52,30 +52,30 @@ describe('retryRecordSetMove', () => {
     fakeAws({ ListResourceRecordSets: primary(traffic.standby.target) });
     await run(retryRecordSetMove, { app });
     await run(retryRecordSetMove, { app });
-    expect(types()).toEqual(['fence-acting', 'step-noted']);
+    expect(listNewEventTypes()).toEqual(['fence-acting', 'step-noted']);
   });
   test('applies a deferred DNS change after the fence was lifted', async () => {
-    const { run } = await found([...promoted, lifted(450)], 460);
+    const { run } = await setUpReconciler([...promoted, fenceLiftedAt(450)], 460);
     const calls = fakeAws({ ...WRITES, ListResourceRecordSets: primary(traffic.home.target) });
     await run(retryRecordSetMove, { app });
-    expect(inputsOf(calls, 'ChangeResourceRecordSets')).toHaveLength(1);
+    expect(listInputs(calls, 'ChangeResourceRecordSets')).toHaveLength(1);
   });
   test('postpones a deferred DNS change while Route 53 does not answer', async () => {
-    const { run, types } = await found(promoted, 460);
-    const calls = fakeAws({ ListResourceRecordSets: silence() });
+    const { run, listNewEventTypes } = await setUpReconciler(promoted, 460);
+    const calls = fakeAws({ ListResourceRecordSets: timeoutError() });
     await run(retryRecordSetMove, { app });
-    expect([namesOf(calls), types()]).toEqual([['us-east-1 ListResourceRecordSets'], []]);
+    expect([listCallNames(calls), listNewEventTypes()]).toEqual([['us-east-1 ListResourceRecordSets'], []]);
   });
   test.each([
     ['the writer is home again', promoted, AT_HOME, false],
     ['the fence was lifted and home serves', [...promoted, seenBackHome(450)], AWAY, false],
     ['a newer operation has the lock', promoted, AWAY, true],
   ])('does not apply a deferred DNS change if %s', async (_, events, where, isTaken) => {
-    place(where);
-    const { run, taken } = await found(events, 460);
+    stubPlacement(where);
+    const { run, takeLock } = await setUpReconciler(events, 460);
     const calls = fakeAws({ ...WRITES, ListResourceRecordSets: primary(traffic.home.target) });
-    if (isTaken) taken();
+    if (isTaken) takeLock();
     await run(retryRecordSetMove, { app });
-    expect(inputsOf(calls, 'ChangeResourceRecordSets')).toEqual([]);
+    expect(listInputs(calls, 'ChangeResourceRecordSets')).toEqual([]);
   });
 });

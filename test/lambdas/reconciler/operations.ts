@@ -2,20 +2,31 @@ import type { FailedAdjustment } from '../../../core/aws/changes.ts';
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { FAILOVER, resource, setCapacity } from '../../core/acts.ts';
-import { digest, fold, later, opening, planned, timed, vote } from '../../core/fixture.ts';
+import { capacityAct, FAILOVER, parseResource } from '../../core/acts.ts';
+import {
+  buildPlanAndFacts,
+  castVote,
+  eventAt,
+  foldEvents,
+  hashText,
+  listRequestEvents,
+  timeAt,
+} from '../../core/fixture.ts';
 
-export const at_ms = (seconds: number): number => Date.parse(later(seconds));
-export const lost = planned('lost');
+/** Returns the time that is so many seconds after the operation's draft. */
+export const timeAt_ms = (seconds: number): number => Date.parse(timeAt(seconds));
+/** The plan and the facts of a promote out of a lost home. */
+export const FORCED_PROMOTE = buildPlanAndFacts('lost');
 
-type Timed = ReturnType<typeof timed>;
+type Timed = ReturnType<typeof eventAt>;
 
-/** A forced promote that was requested at second 5, with the events since. */
-export const operationWith = (more: readonly Timed[] = [], votes: readonly Timed[] = []): Operation =>
-  fold([...opening(lost.plan, lost.facts), ...more], votes);
+/** Builds a forced promote that was requested at second 5, followed by the events in `more`. */
+export const buildOperation = (more: readonly Timed[] = [], votes: readonly Timed[] = []): Operation =>
+  foldEvents([...listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts), ...more], votes);
 
-export const approvedBy = (seconds: number): readonly Timed[] => [
-  timed(
+/** Lists the event with which ana and bo approve the first round. */
+export const approvedAt = (seconds: number): readonly Timed[] => [
+  eventAt(
     {
       type: 'approval-decided',
       by: 'muster',
@@ -24,15 +35,18 @@ export const approvedBy = (seconds: number): readonly Timed[] => [
     seconds,
   ),
 ];
-export const approvals = [vote('bo', 'approve', 59, lost.plan)];
+/** The vote that `approvedAt` rests on. Ana's request counts as the other one. */
+export const APPROVING_VOTES = [castVote('bo', 'approve', 59, FORCED_PROMOTE.plan)];
 
-export const end = (
+/** Builds the operation's last event. */
+export const operationEnded = (
   outcome: Extract<NewEvent, { type: 'operation-ended' }>['data']['outcome'],
   seconds: number,
-): Timed => timed({ type: 'operation-ended', by: 'step:close', data: { outcome, why: 'so it went' } }, seconds);
+): Timed => eventAt({ type: 'operation-ended', by: 'step:close', data: { outcome, why: 'so it went' } }, seconds);
 
-export const fenceStep = (fence: string, seconds: number): Timed =>
-  timed(
+/** Builds the event that ends the step `fence` with this result. Any but `fenced` is unconfirmed. */
+export const fenceStepDone = (fence: string, seconds: number): Timed =>
+  eventAt(
     {
       type: 'step-done',
       by: 'step:fence',
@@ -52,14 +66,14 @@ const afterwards = { min: 4, desired: 6, max: 24 };
 
 /** The standby's `web` was pre-warmed. */
 export const prewarmed = (seconds: number): Timed =>
-  timed(
+  eventAt(
     {
       type: 'step-acting',
       by: 'step:prewarm',
       data: {
         step: 'prewarm',
-        act: setCapacity('ecs web', 'us-west-2', [4, 6, 24]),
-        change: { resource: resource('ecs web'), region: 'us-west-2', before: IDLE, after: afterwards },
+        act: capacityAct('ecs web', 'us-west-2', [4, 6, 24]),
+        change: { resource: parseResource('ecs web'), region: 'us-west-2', before: IDLE, after: afterwards },
       },
     },
     seconds,
@@ -67,15 +81,15 @@ export const prewarmed = (seconds: number): Timed =>
 
 /** A rehearsal started tasks of the standby's `web`. */
 export const scaledForTest = (seconds: number): Timed =>
-  timed(
+  eventAt(
     {
       type: 'step-acting',
       by: 'step:scale-test',
       data: {
         step: 'scale-test',
-        act: setCapacity('ecs web', 'us-west-2', [3, 3, 24]),
+        act: capacityAct('ecs web', 'us-west-2', [3, 3, 24]),
         change: {
-          resource: resource('ecs web'),
+          resource: parseResource('ecs web'),
           region: 'us-west-2',
           before: IDLE,
           after: { min: 3, desired: 3, max: 24 },
@@ -87,15 +101,15 @@ export const scaledForTest = (seconds: number): Timed =>
 
 /** Home's `web` was stopped. */
 export const homeStopped = (seconds: number): Timed =>
-  timed(
+  eventAt(
     {
       type: 'step-acting',
       by: 'step:fence',
       data: {
         step: 'fence',
-        act: setCapacity('ecs web', 'us-east-1', [0, 0, 24]),
+        act: capacityAct('ecs web', 'us-east-1', [0, 0, 24]),
         change: {
-          resource: resource('ecs web'),
+          resource: parseResource('ecs web'),
           region: 'us-east-1',
           before: afterwards,
           after: { min: 0, desired: 0, max: 24 },
@@ -105,8 +119,9 @@ export const homeStopped = (seconds: number): Timed =>
     seconds,
   );
 
-export const noReturn = (seconds: number): Timed =>
-  timed(
+/** Builds the event that precedes the call of the failover, after which no one can abort. */
+export const noReturnAt = (seconds: number): Timed =>
+  eventAt(
     {
       type: 'step-acting',
       by: 'step:promote-database',
@@ -116,16 +131,20 @@ export const noReturn = (seconds: number): Timed =>
   );
 
 export const undone = (left: readonly FailedAdjustment[], seconds: number): Timed =>
-  timed({ type: 'operation-undone', by: 'step:close', data: { done: [], left } }, seconds);
+  eventAt({ type: 'operation-undone', by: 'step:close', data: { done: [], left } }, seconds);
 
-export const hash = hashPlan(lost.plan, digest);
+export const hash = hashPlan(FORCED_PROMOTE.plan, hashText);
 
 /** A forced promote that succeeded at second 400, with what the fence step said of home. */
 export const promoted = (fence: string, more: readonly Timed[] = []): Operation =>
-  operationWith([...approvedBy(60), fenceStep(fence, 70), noReturn(80), end('succeeded', 400), ...more], approvals);
+  buildOperation(
+    [...approvedAt(60), fenceStepDone(fence, 70), noReturnAt(80), operationEnded('succeeded', 400), ...more],
+    APPROVING_VOTES,
+  );
 
-export const lifted = (seconds: number, restores = true): Timed =>
-  timed(
+/** Builds the event of ana's `/dr unfence`. */
+export const fenceLiftedAt = (seconds: number, restores = true): Timed =>
+  eventAt(
     { type: 'fence-lifted', by: 'ana', data: { cause: 'said-so', why: 'home is the only writer', restores } },
     seconds,
   );

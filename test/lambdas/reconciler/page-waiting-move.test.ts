@@ -3,15 +3,15 @@ import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { listPageFailureLines } from '../../../core/slack/messages/page-failure.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { pageWaitingMove } from '../../../lambdas/reconciler/page-waiting-move.ts';
-import { HOME, ID, later, timed } from '../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf } from '../aws.ts';
-import { memoryLedger } from '../memory-ledger.ts';
-import { found } from './found.ts';
-import { approvedBy, at_ms, end } from './operations.ts';
+import { eventAt, HOME, OPERATION_ID, timeAt } from '../../core/fixture.ts';
+import { type FakeAwsAnswer, fakeAws, listInputs, serverError } from '../aws.ts';
+import { createMemoryLedger } from '../memory-ledger.ts';
+import { approvedAt, operationEnded, timeAt_ms } from './operations.ts';
+import { setUpReconciler } from './set-up-reconciler.ts';
 
 const step = 'promote-database';
 const by = `step:${step}`;
-const QUESTION = { why: 'no answer', deadline: later(9_999), nonce: 'n' };
+const QUESTION = { why: 'no answer', deadline: timeAt(9_999), nonce: 'n' };
 const PAUSED: NewEvent = { type: 'step-paused', by, data: { step, ...QUESTION } };
 const STALLED: NewEvent = { type: 'step-paused', by, data: { step, ...QUESTION, isStalled: true } };
 const ASKED: NewEvent = { type: 'approval-asked', by, data: { round: 2, planHash: 'x', ...QUESTION } };
@@ -19,33 +19,33 @@ const DONE: NewEvent = { type: 'step-done', by, data: { step, outcome: 'done', d
 
 /** Returns a move whose step has run since minute 1, with `events` at minute 2. */
 async function createMove(canWrite: 'all' | 'some' | 'none' | 'unknown', ...events: readonly NewEvent[]) {
-  const users = { at: later(60), canWrite, regions: canWrite === 'all' ? [HOME] : [], routedTo: [HOME], writer: HOME };
+  const users = { at: timeAt(60), canWrite, regions: canWrite === 'all' ? [HOME] : [], routedTo: [HOME], writer: HOME };
   const {
     world,
     watch,
     ledger: { streams },
-  } = await found(
+  } = await setUpReconciler(
     [
-      ...approvedBy(60),
-      timed({ type: 'step-done', by, data: { step: 'preflight', outcome: 'done', detail: '' } }, 60),
-      timed({ type: 'step-started', by, data: { step, region: HOME } }, 60),
-      timed({ type: 'users-observed', by, data: users }, 60),
-      ...events.map((event) => timed(event, 120)),
+      ...approvedAt(60),
+      eventAt({ type: 'step-done', by, data: { step: 'preflight', outcome: 'done', detail: '' } }, 60),
+      eventAt({ type: 'step-started', by, data: { step, region: HOME } }, 60),
+      eventAt({ type: 'users-observed', by, data: users }, 60),
+      ...events.map((event) => eventAt(event, 120)),
     ],
     120,
   );
   let now_s = 120;
-  const ledger = memoryLedger({ now: () => later(now_s), streams });
+  const ledger = createMemoryLedger({ now: () => timeAt(now_s), streams });
   const config = { ...world.config, paging: { topicArn: 'arn:aws:sns:us-west-2:111122223333:pages' } };
   /** Runs the duty at these minutes, and returns each page as `3 ALARM`. */
-  async function page(minutes: readonly number[], Publish: Answer = {}): Promise<string[]> {
+  async function page(minutes: readonly number[], Publish: FakeAwsAnswer = {}): Promise<string[]> {
     const pages: string[] = [];
     for (const minute of minutes) {
       now_s = minute * 60;
       const calls = fakeAws({ Publish });
       const history = { ...watch, ...(await loadRecentOperations(ledger, 'shop')) };
-      await pageWaitingMove(history, { ...world, config, ledger, now_ms: at_ms(now_s) });
-      pages.push(...inputsOf(calls, 'Publish').map(({ Subject }) => `${minute} ${String(Subject).split(':')[0]}`));
+      await pageWaitingMove(history, { ...world, config, ledger, now_ms: timeAt_ms(now_s) });
+      pages.push(...listInputs(calls, 'Publish').map(({ Subject }) => `${minute} ${String(Subject).split(':')[0]}`));
     }
     return pages;
   }
@@ -77,33 +77,35 @@ test('a lock stops the repeats, but not the first page', async () => {
   expect(await page([3, 18])).toEqual(['3 ALARM']);
 });
 
-test.each([DONE, end('aborted', 0).event])('$type resolves the incident once', async (event) => {
+test.each([DONE, operationEnded('aborted', 0).event])('$type resolves the incident once', async (event) => {
   const { ledger, page } = await createMove('none', PAUSED);
   await page([3]);
-  ledger.put(ledger.op(ID), event);
+  ledger.put(ledger.op(OPERATION_ID), event);
   expect(await page([4, 5])).toEqual(['4 OK']);
 });
 
 test('a page that SNS refuses is sent by the next run', async () => {
   const { page } = await createMove('none', PAUSED);
-  await expect(page([3], fails())).rejects.toThrow();
+  await expect(page([3], serverError())).rejects.toThrow();
   expect(await page([4])).toEqual(['4 ALARM']);
 });
 
 test('Retry does not delay the next page', async () => {
   const { ledger, page } = await createMove('none', PAUSED);
   await page([3, 16]);
-  ledger.put(ledger.op(ID), { type: 'step-resumed', by, data: { step, choice: 'retry', by: 'ana' } });
+  ledger.put(ledger.op(OPERATION_ID), { type: 'step-resumed', by, data: { step, choice: 'retry', by: 'ana' } });
   expect(await page([16, 18, 19])).toEqual(['18 ALARM']);
 });
 
 test.each(['sent', 'needless'])('a failed page is recorded once, and shown until it is %s', async (ending) => {
   const { ledger, page } = await createMove('none', PAUSED);
   const listLines = async () => (await loadRecentOperations(ledger, 'shop')).operations.flatMap(listPageFailureLines);
-  for (const minute of [3, 4]) await expect(page([minute], fails())).rejects.toThrow();
-  expect((await ledger.read(ledger.op(ID))).filter(({ event }) => event.type === 'page-failed')).toHaveLength(1);
+  for (const minute of [3, 4]) await expect(page([minute], serverError())).rejects.toThrow();
+  expect((await ledger.read(ledger.op(OPERATION_ID))).filter(({ event }) => event.type === 'page-failed')).toHaveLength(
+    1,
+  );
   expect(await listLines()).toEqual([expect.stringContaining('No one was paged')]);
   if (ending === 'sent') await page([5]);
-  else ledger.put(ledger.op(ID), DONE);
+  else ledger.put(ledger.op(OPERATION_ID), DONE);
   expect(await listLines()).toEqual([]);
 });

@@ -4,14 +4,14 @@ import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { endBake, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
 import { cleanUpDrills } from '../../../lambdas/reconciler/clean-drills.ts';
-import { END, resource } from '../../core/acts.ts';
-import { approvedOperation, HOME, planned, STANDBY } from '../../core/fixture.ts';
-import type { Where } from '../../core/placed.ts';
-import { fakeAws, inputsOf } from '../aws.ts';
-import { place } from '../place.ts';
-import { acted, ended } from '../steps/fixture.ts';
-import { found } from './found.ts';
-import { end, IDLE, operationWith, scaledForTest } from './operations.ts';
+import { END_OPERATION, parseResource } from '../../core/acts.ts';
+import { approvedOperation, buildPlanAndFacts, HOME, STANDBY } from '../../core/fixture.ts';
+import type { WorkloadScene } from '../../core/placed.ts';
+import { fakeAws, listInputs } from '../aws.ts';
+import { stepActing, stepDone } from '../steps/fixture.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { buildOperation, IDLE, operationEnded, scaledForTest } from './operations.ts';
+import { setUpReconciler } from './set-up-reconciler.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -19,19 +19,25 @@ const withPlan = (operation: Operation, plan: Partial<Plan>): Operation => ({
   ...operation,
   plan: { ...operation.plan, forced: false, ...plan },
 });
-const scaledAtHome = acted('scale-out', END, 70, {
-  resource: resource('ecs web'),
+const scaledAtHome = stepActing('scale-out', END_OPERATION, 70, {
+  resource: parseResource('ecs web'),
   region: HOME,
   before: IDLE,
   after: { desired: 3 },
 });
-const DRILL = withPlan(operationWith([scaledForTest(60), end('failed', 400)]), { kind: 'drill', from: STANDBY });
-const FAILBACK = withPlan(operationWith([scaledAtHome, end('aborted', 400)]), {
+const DRILL = withPlan(buildOperation([scaledForTest(60), operationEnded('failed', 400)]), {
+  kind: 'drill',
+  from: STANDBY,
+});
+const FAILBACK = withPlan(buildOperation([scaledAtHome, operationEnded('aborted', 400)]), {
   kind: 'failback',
   from: STANDBY,
   to: HOME,
 });
-const MOVE = approvedOperation([ended('verify', 390), end('succeeded', 400)], planned('healthy'));
+const MOVE = approvedOperation(
+  [stepDone('verify', 390), operationEnded('succeeded', 400)],
+  buildPlanAndFacts('healthy'),
+);
 const ANSWERS = {
   DescribeServices: ({ services }: { services: string[] }) => ({
     services: services.map((serviceName) => ({ serviceName, status: 'ACTIVE', desiredCount: 9, runningCount: 9 })),
@@ -50,15 +56,15 @@ describe.each([
   const [idle, active, activeSide] = idleSide === 'home' ? [HOME, STANDBY, 'standby'] : [STANDBY, HOME, 'home'];
   const OUTAGE = { [activeSide]: 'lost' };
 
-  async function reconcile(where: Partial<Where>) {
-    const observations = place({ writer: active, users: [active], [idleSide]: { web: 9 }, ...where });
+  async function reconcile(where: Partial<WorkloadScene>) {
+    const observations = stubPlacement({ writer: active, users: [active], [idleSide]: { web: 9 }, ...where });
     const calls = fakeAws(ANSWERS);
-    const { run, told } = await found([], 20_000);
+    const { run, listNewEvents } = await setUpReconciler([], 20_000);
     await run(duty, { operations: [operation] });
 
-    const left = told().flatMap(({ data }) => ('left' in data ? data.left : []));
+    const left = listNewEvents().flatMap(({ data }) => ('left' in data ? data.left : []));
     return {
-      counts: inputsOf(calls, 'UpdateService').flatMap(({ service, desiredCount }) =>
+      counts: listInputs(calls, 'UpdateService').flatMap(({ service, desiredCount }) =>
         service === 'web' ? [desiredCount] : [],
       ),
       isNamed: left.some((entry) => entry?.resource.name === 'web'),
@@ -66,7 +72,7 @@ describe.each([
     };
   }
 
-  test.each<[string, Partial<Where>]>([
+  test.each<[string, Partial<WorkloadScene>]>([
     ['users are down', OUTAGE],
     ['users are there', { users: [idle] }],
     ['some users are there', { users: [HOME, STANDBY] }],

@@ -5,14 +5,14 @@ import { describeGuardRefusal, findWorkersToStop } from '../../../core/reconcile
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
 import { reconcileIntent } from '../../../lambdas/reconciler/reconcile-intent.ts';
-import { resource } from '../../core/acts.ts';
-import { HOME, later, planned, STANDBY, timed, vote } from '../../core/fixture.ts';
-import { AT_HOME, AWAY, placed, type Where, WORKING, withWorkers } from '../../core/placed.ts';
+import { parseResource } from '../../core/acts.ts';
+import { buildPlanAndFacts, castVote, eventAt, HOME, STANDBY, timeAt } from '../../core/fixture.ts';
+import { AT_HOME, AWAY, buildWorkloadPlacement, WORKING, type WorkloadScene, withWorkers } from '../../core/placed.ts';
 import { fakeAws } from '../aws.ts';
-import { place } from '../place.ts';
-import { ended } from '../steps/fixture.ts';
-import { found, type Timed } from './found.ts';
-import { approvedBy, end, operationWith, prewarmed, promoted } from './operations.ts';
+import { stepDone } from '../steps/fixture.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { approvedAt, buildOperation, operationEnded, prewarmed, promoted } from './operations.ts';
+import { setUpReconciler, type TimedEvent } from './set-up-reconciler.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -20,15 +20,15 @@ afterEach(() => {
 });
 
 const app = withWorkers();
-const healthy = planned('healthy');
-const moved = [...approvedBy(60), ended('switch-traffic', 300), end('succeeded', 400)];
-const twice = (where: Where): Where => ({ ...where, home: WORKING, standby: WORKING });
+const healthy = buildPlanAndFacts('healthy');
+const moved = [...approvedAt(60), stepDone('switch-traffic', 300), operationEnded('succeeded', 400)];
+const twice = (where: WorkloadScene): WorkloadScene => ({ ...where, home: WORKING, standby: WORKING });
 
-async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
-  const of = await found(events, seconds, [vote('bo', 'approve', 59, healthy.plan)], healthy);
+async function stage(events: readonly TimedEvent[] = moved, seconds = 5_000) {
+  const of = await setUpReconciler(events, seconds, [castVote('bo', 'approve', 59, healthy.plan)], healthy);
   /** One run in which another duty has observed the first of these placements. Returns what was stopped. */
-  const minute = async (...turns: readonly Where[]): Promise<readonly string[]> => {
-    place(...turns);
+  const minute = async (...turns: readonly WorkloadScene[]): Promise<readonly string[]> => {
+    stubPlacement(...turns);
     const calls = fakeAws({
       DescribeServices: { services: [{ status: 'ACTIVE', desiredCount: 3, runningCount: 3 }] },
       DescribeScalableTargets: {},
@@ -48,11 +48,11 @@ async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
     return changes.map(({ region, input }) => `${region} ${input['service'] ?? input['Name']}`).toSorted();
   };
   const messages = () =>
-    of.told().flatMap(({ type, data }) => (type === 'intent-blocked' ? [`${data.says} ${data.command}`] : []));
+    of.listNewEvents().flatMap(({ type, data }) => (type === 'intent-blocked' ? [`${data.says} ${data.command}`] : []));
   return { ...of, minute, messages };
 }
 
-test.each<[Where, readonly string[]]>([
+test.each<[WorkloadScene, readonly string[]]>([
   [AWAY, [`${HOME} orders`]],
   [{ ...AWAY, users: [HOME, STANDBY] }, [`${HOME} orders`]],
   [AT_HOME, []],
@@ -60,17 +60,20 @@ test.each<[Where, readonly string[]]>([
 ])(
   'given %j while a planned move verifies, a worker service that runs only at home is stopped: %j',
   async (where, stops) => {
-    const verifying = timed({ type: 'step-started', by: 'step:verify', data: { step: 'verify', region: STANDBY } }, 81);
-    const events = [...approvedBy(60), ended('preflight', 70), ended('switch-traffic', 80), verifying];
+    const verifying = eventAt(
+      { type: 'step-started', by: 'step:verify', data: { step: 'verify', region: STANDBY } },
+      81,
+    );
+    const events = [...approvedAt(60), stepDone('preflight', 70), stepDone('switch-traffic', 80), verifying];
     const [move] = (await stage(events, 90)).watch.operations;
-    const placement = placed({ ...where, home: { orders: [3, 3] } }, 90);
+    const placement = buildWorkloadPlacement({ ...where, home: { orders: [3, 3] } }, 90);
     const due = findWorkersToStop({ app, placement, intentHolder: move, otherRunningOperation: move });
     expect(due?.services.map(({ name }) => `${due.region} ${name}`) ?? []).toEqual(stops);
   },
 );
 
 describe('a worker that runs in both regions', () => {
-  test.each<[Where, string | undefined]>([
+  test.each<[WorkloadScene, string | undefined]>([
     [AWAY, HOME],
     [AT_HOME, STANDBY],
     [{ writer: STANDBY, users: [HOME] }, HOME],
@@ -79,13 +82,14 @@ describe('a worker that runs in both regions', () => {
     [{ ...AWAY, writer: 'unknown' }, undefined],
     [{ ...AWAY, writer: null }, undefined],
   ])('given %j, stops duplicate workers in %s', async (where, region) => {
-    const { minute, told } = await stage();
+    const { minute, listNewEvents } = await stage();
     expect(await minute(twice(where))).toEqual(region === undefined ? [] : [`${region} nightly`, `${region} orders`]);
-    if (region !== undefined) expect(told()[0]).toMatchObject({ type: 'fence-acting', data: { runsTwice: true } });
+    if (region !== undefined)
+      expect(listNewEvents()[0]).toMatchObject({ type: 'fence-acting', data: { runsTwice: true } });
   });
   test('records once that a worker left enabled by the move is now disabled', async () => {
     const data = { stranded: [{ worker: 'nightly', why: 'HTTP 503' }], idle: [] };
-    const stranded = timed(
+    const stranded = eventAt(
       {
         type: 'step-done',
         by: 'step:switch-workers',
@@ -93,8 +97,8 @@ describe('a worker that runs in both regions', () => {
       },
       200,
     );
-    const { minute, told } = await stage(moved.toSpliced(-2, 0, stranded));
-    const listNotes = () => told().flatMap((event) => (event.type === 'step-noted' ? event.data.note : []));
+    const { minute, listNewEvents } = await stage(moved.toSpliced(-2, 0, stranded));
+    const listNotes = () => listNewEvents().flatMap((event) => (event.type === 'step-noted' ? event.data.note : []));
     await minute(twice(AWAY));
     expect(listNotes()).toEqual([]);
     await minute({ ...AWAY, standby: WORKING });
@@ -109,13 +113,13 @@ describe('a worker that runs in both regions', () => {
     expect(await minute({ ...AWAY, standby: WORKING, home: { nightly: true } })).toEqual([`${HOME} nightly`]);
   });
   test('during a move, stops duplicate workers in the region being left', async () => {
-    const { minute } = await stage([...approvedBy(60), ended('preflight', 4_990)]);
+    const { minute } = await stage([...approvedAt(60), stepDone('preflight', 4_990)]);
     expect(await minute(twice(AT_HOME))).toEqual([`${HOME} nightly`, `${HOME} orders`]);
   });
   test('after an interrupted move, stops duplicate workers only once the writer’s region is confirmed', async () => {
-    const interrupted = [...approvedBy(60), ended('preflight', 62)];
-    const data = { observedAt: later(4_980), sign: `the writer is in ${HOME}` };
-    const checked = timed({ type: 'interruption-checked', by: 'muster:reconciler', data }, 4_990);
+    const interrupted = [...approvedAt(60), stepDone('preflight', 62)];
+    const data = { observedAt: timeAt(4_980), sign: `the writer is in ${HOME}` };
+    const checked = eventAt({ type: 'interruption-checked', by: 'muster:reconciler', data }, 4_990);
     expect(await (await stage(interrupted)).minute(twice(AT_HOME))).toEqual([]);
     expect(await (await stage([...interrupted, checked])).minute(twice(AT_HOME))).toEqual([
       `${STANDBY} nightly`,
@@ -134,7 +138,7 @@ describe('a move outside Muster', () => {
       'shop was moved to us-east-1 outside Muster. Its workers in us-west-2 are stopped. /dr failback shop',
     ]);
   });
-  test.each<[Where, string]>([
+  test.each<[WorkloadScene, string]>([
     [
       { ...AT_HOME, standby: WORKING },
       'shop was moved to us-east-1 outside Muster. Its workers in us-west-2 still run. /dr failback shop',
@@ -177,10 +181,11 @@ describe('a move outside Muster', () => {
   ])(
     'waits for users to follow before reporting a manual writer move (seen since second %i)',
     async (seconds, count) => {
-      vi.useFakeTimers({ now: Date.parse(later(5_000)), toFake: ['Date'] });
+      vi.useFakeTimers({ now: Date.parse(timeAt(5_000)), toFake: ['Date'] });
       const { minute, ledger, messages } = await stage();
       const half = { ...AWAY, writer: HOME };
-      for (let at = seconds; at <= 5_000; at += 100) await recordPlacement(ledger, 'shop', placed(half, at));
+      for (let at = seconds; at <= 5_000; at += 100)
+        await recordPlacement(ledger, 'shop', buildWorkloadPlacement(half, at));
       await minute(half);
       expect(messages()).toHaveLength(count);
     },
@@ -195,41 +200,44 @@ describe('a move outside Muster', () => {
     expect(format(events.length)).toBeUndefined();
   });
   test('reports each manual move only after observing it twice', async () => {
-    const { minute, types } = await stage();
+    const { minute, listNewEventTypes } = await stage();
     await minute(AT_HOME, AWAY);
-    expect(types()).toEqual([]);
+    expect(listNewEventTypes()).toEqual([]);
     for (const where of [AT_HOME, { ...AWAY, writer: 'unknown' }, AT_HOME, AWAY, AWAY, AT_HOME]) await minute(where);
-    expect(types()).toEqual(['intent-blocked', 'intent-met', 'intent-blocked']);
+    expect(listNewEventTypes()).toEqual(['intent-blocked', 'intent-met', 'intent-blocked']);
   });
-  test.each<[string, Where, readonly string[], number]>([
+  test.each<[string, WorkloadScene, readonly string[], number]>([
     ['gets back the workers that Muster stopped', AWAY, [`${STANDBY} nightly`, `${STANDBY} orders`], 0],
     ['gets no worker that runs at home', { ...AWAY, home: WORKING }, [], 2],
   ])('when a manual move is reverted, the standby %s', async (_, back, started, leftCount) => {
-    const { minute, told } = await stage();
+    const { minute, listNewEvents } = await stage();
     expect(await minute({ ...AT_HOME, standby: WORKING })).toHaveLength(2);
     expect(await minute({ ...AWAY, home: { orders: [0, 1] } })).toEqual([]);
     expect(await minute(back)).toEqual(started);
-    expect(told().at(-1)).toMatchObject({ type: 'intent-met', data: { workers: { left: { length: leftCount } } } });
+    expect(listNewEvents().at(-1)).toMatchObject({
+      type: 'intent-met',
+      data: { workers: { left: { length: leftCount } } },
+    });
     // Muster stops nothing this time, so it starts nothing.
     for (const where of [back, AT_HOME, back]) expect(await minute(where)).toEqual([]);
   });
   test('restarts the stopped workers if the application returns before its move was reported', async () => {
     const first = await stage();
     await first.minute({ ...AT_HOME, standby: WORKING });
-    const stops = first.told().filter(({ type }) => type === 'fence-acting');
-    const { minute, types } = await stage([...moved, ...stops.map((stop) => timed(stop, 4_940))]);
+    const stops = first.listNewEvents().filter(({ type }) => type === 'fence-acting');
+    const { minute, listNewEventTypes } = await stage([...moved, ...stops.map((stop) => eventAt(stop, 4_940))]);
     expect(await minute(AWAY)).toEqual([`${STANDBY} nightly`, `${STANDBY} orders`]);
-    expect(types()).toEqual(['intent-met']);
+    expect(listNewEventTypes()).toEqual(['intent-met']);
   });
   test('queries AWS for a manual move only when monitoring has recorded a change', async () => {
-    vi.useFakeTimers({ now: Date.parse(later(5_060)), toFake: ['Date'] });
+    vi.useFakeTimers({ now: Date.parse(timeAt(5_060)), toFake: ['Date'] });
     const { run, ledger, messages } = await stage();
-    const observed = place(AT_HOME);
+    const observed = stubPlacement(AT_HOME);
     await run(reconcileIntent);
-    await recordPlacement(ledger, 'shop', placed(AWAY));
+    await recordPlacement(ledger, 'shop', buildWorkloadPlacement(AWAY));
     await run(reconcileIntent);
     expect(observed).not.toHaveBeenCalled();
-    await recordPlacement(ledger, 'shop', placed(AT_HOME, 5_050));
+    await recordPlacement(ledger, 'shop', buildWorkloadPlacement(AT_HOME, 5_050));
     await run(reconcileIntent);
     expect(messages()).toHaveLength(1);
   });
@@ -237,11 +245,11 @@ describe('a move outside Muster', () => {
 
 describe('a refusal of the guard', () => {
   const refused = (code: string) => {
-    const left = [{ resource: resource('ecs web'), region: STANDBY, why: { code, says: 'so it is' } }];
+    const left = [{ resource: parseResource('ecs web'), region: STANDBY, why: { code, says: 'so it is' } }];
     return [
       prewarmed(10),
-      end('declined', 90),
-      timed({ type: 'operation-undone', by: 'muster', data: { done: [], left } }, 100),
+      operationEnded('declined', 90),
+      eventAt({ type: 'operation-undone', by: 'muster', data: { done: [], left } }, 100),
     ];
   };
   const says = 'Muster does not roll back shop in us-west-2 (ecs web), because so it is.';
@@ -260,22 +268,22 @@ describe('a refusal of the guard', () => {
     },
   );
   test('does not report a blocked rollback that a later move has superseded', () => {
-    const declined = operationWith(refused('users-there'));
+    const declined = buildOperation(refused('users-there'));
     const moved = promoted('fenced');
-    const laterMove = { ...moved, request: { ...moved.request, draftedAt: later(200) } };
+    const laterMove = { ...moved, request: { ...moved.request, draftedAt: timeAt(200) } };
     const describe = (intentHolder: Operation | undefined) =>
       describeGuardRefusal(
         declined,
-        { app: withWorkers(), placement: placed(AWAY), intentHolder, otherRunningOperation: undefined },
-        Date.parse(later(341)),
+        { app: withWorkers(), placement: buildWorkloadPlacement(AWAY), intentHolder, otherRunningOperation: undefined },
+        Date.parse(timeAt(341)),
       );
     expect([describe(undefined)?.cause, describe(laterMove)]).toEqual(['refused', undefined]);
   });
   test('advises a manual scale-in when DNS records may always send users to the standby', () => {
     const traffic = { ...app.traffic, strategy: 'record' } as typeof app.traffic;
-    const placement = placed({ ...AT_HOME, users: [HOME, STANDBY] });
+    const placement = buildWorkloadPlacement({ ...AT_HOME, users: [HOME, STANDBY] });
     const facts = { app: { ...app, traffic }, placement, intentHolder: undefined, otherRunningOperation: undefined };
-    expect(describeGuardRefusal(operationWith(refused('users-there')), facts, Date.parse(later(999)))?.says).toMatch(
+    expect(describeGuardRefusal(buildOperation(refused('users-there')), facts, Date.parse(timeAt(999)))?.says).toMatch(
       /^shop keeps its active capacity in us-west-2 \(ecs web\).*lower it yourself/,
     );
   });

@@ -2,20 +2,20 @@ import { expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import { chooseCheckCount } from '../../../lambdas/reconciler/record-placement.ts';
-import { HOME, later, timed } from '../../core/fixture.ts';
-import { found } from './found.ts';
+import { eventAt, HOME, timeAt } from '../../core/fixture.ts';
+import { setUpReconciler } from './set-up-reconciler.ts';
 
 const by = 'muster';
 const start = (step: 'verify' | 'preflight'): NewEvent => ({ type: 'step-started', by, data: { step, region: HOME } });
 const SERVED: NewEvent = {
   type: 'users-observed',
   by,
-  data: { at: later(60), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME },
+  data: { at: timeAt(60), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME },
 };
 const PAUSED: NewEvent = {
   type: 'step-paused',
   by,
-  data: { step: 'preflight', why: '', deadline: later(999), nonce: 'n' },
+  data: { step: 'preflight', why: '', deadline: timeAt(999), nonce: 'n' },
 };
 const VERIFIED: NewEvent = { type: 'step-done', by, data: { step: 'verify', outcome: 'done', detail: '' } };
 
@@ -25,8 +25,8 @@ test.each([
   ['is paused', COUNTED_CHECKS, [start('preflight'), PAUSED]],
   ['is past verify', COUNTED_CHECKS, [start('verify'), VERIFIED]],
 ])('served users of a move that %s get %i checks a minute', async (_, count, events) => {
-  const { watch } = await found(
-    [SERVED, ...events].map((event) => timed(event, 60)),
+  const { watch } = await setUpReconciler(
+    [SERVED, ...events].map((event) => eventAt(event, 60)),
     90,
     [],
   );

@@ -7,16 +7,16 @@ import { listRegionProbes, summarizeUsers } from '../../../core/plan/placement/u
 import { describeUsers } from '../../../core/slack/messages/users.ts';
 import { diagnoseUsers } from '../../../core/steps/diagnosis/doubts.ts';
 import { listPlacementEvents } from '../../../lambdas/reconciler/record-placement.ts';
-import { approvedOperation, later, planned, shop, timed } from '../../core/fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
-import { ended } from '../steps/fixture.ts';
-import { approvals, approvedBy, fenceStep, operationWith } from './operations.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, getShop, timeAt } from '../../core/fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../core/placements.ts';
+import { stepDone } from '../steps/fixture.ts';
+import { APPROVING_VOTES, approvedAt, buildOperation, fenceStepDone } from './operations.ts';
 
 const seen = (verdict: 'lost' | 'impaired' | 'healthy', seconds: number) =>
-  timed({ type: 'home-observed', by: 'muster:reconciler', data: { verdict, says: `it is ${verdict}` } }, seconds);
+  eventAt({ type: 'home-observed', by: 'muster:reconciler', data: { verdict, says: `it is ${verdict}` } }, seconds);
 
-const changes = (scene: Scene, operation = operationWith()) =>
-  listPlacementEvents(operation, shop(), placementOf({ seconds: 200, ...scene }), NO_FINDINGS);
+const changes = (scene: PlacementScene, operation = buildOperation()) =>
+  listPlacementEvents(operation, getShop(), buildPlacement({ seconds: 200, ...scene }), NO_FINDINGS);
 
 test('records nothing while the home region is still lost', () => {
   expect(changes({ home: 'lost', takesRemoteWrites: true })).toEqual([]);
@@ -35,8 +35,8 @@ test('records that a fence hides whether the application has recovered', () => {
 });
 
 test('does not record users as served while the watch has an open alert', () => {
-  const findings = { ...NO_FINDINGS, alert: { since: later(0), isPartial: true } };
-  const events = listPlacementEvents(operationWith(), shop(), placementOf({ seconds: 200 }), findings);
+  const findings = { ...NO_FINDINGS, alert: { since: timeAt(0), isPartial: true } };
+  const events = listPlacementEvents(buildOperation(), getShop(), buildPlacement({ seconds: 200 }), findings);
   expect(events.at(-1)).toMatchObject({ type: 'users-observed', data: { canWrite: 'unknown' } });
 });
 
@@ -51,11 +51,11 @@ test.each([
   ['served after one TTL if a resolver does not answer', 130, true, 'all'],
   ['served at once if every resolver answers', 170, false, 'all'],
 ])('users’ status after a DNS switch is %s', (_, switchedAt_s, isSilent, canWrite) => {
-  const placement = placementOf({ seconds: 200, home: 'lost', dns: [STANDBY], writer: STANDBY });
-  const operation = operationWith([ended('switch-traffic', switchedAt_s, 'done', { pinned: true })]);
+  const placement = buildPlacement({ seconds: 200, home: 'lost', dns: [STANDBY], writer: STANDBY });
+  const operation = buildOperation([stepDone('switch-traffic', switchedAt_s, 'done', { pinned: true })]);
   const events = listPlacementEvents(
     operation,
-    shop(),
+    getShop(),
     { ...placement, ...(isSilent && { hasSilentResolver: true }) },
     NO_FINDINGS,
   );
@@ -66,27 +66,27 @@ test.each([
 });
 
 test('records users in both regions when one resolver does not answer', () => {
-  const placement = placementOf({ seconds: 200, dns: [HOME, STANDBY], writer: STANDBY, takesRemoteWrites: true });
-  const operation = operationWith([ended('switch-traffic', 170, 'done', { pinned: true })]);
+  const placement = buildPlacement({ seconds: 200, dns: [HOME, STANDBY], writer: STANDBY, takesRemoteWrites: true });
+  const operation = buildOperation([stepDone('switch-traffic', 170, 'done', { pinned: true })]);
   expect(
-    listPlacementEvents(operation, shop(), { ...placement, hasSilentResolver: true }, NO_FINDINGS).at(-1),
+    listPlacementEvents(operation, getShop(), { ...placement, hasSilentResolver: true }, NO_FINDINGS).at(-1),
   ).toMatchObject({
     data: { canWrite: 'all', regions: [HOME, STANDBY] },
   });
 });
 
 test('the same observation is recorded again after Muster has changed something', () => {
-  const fenced = operationWith([...approvedBy(60), fenceStep('unreachable', 70)], approvals);
+  const fenced = buildOperation([...approvedAt(60), fenceStepDone('unreachable', 70)], APPROVING_VOTES);
   expect(changes({ home: 'lost' }, fenced)).toMatchObject([{ type: 'users-observed' }]);
 });
 
 describe('an outage that was recorded at second 100', () => {
-  const failing: Scene = { home: 'lost', standby: 'failing', dns: [STANDBY], writer: STANDBY };
-  const data = summarizeUsers(placementOf({ ...failing, seconds: 100 }));
+  const failing: PlacementScene = { home: 'lost', standby: 'failing', dns: [STANDBY], writer: STANDBY };
+  const data = summarizeUsers(buildPlacement({ ...failing, seconds: 100 }));
   const verifiedWithWriteAt = (seconds: number, users = data) =>
-    operationWith([
-      timed({ type: 'users-observed', by: 'muster:reconciler', data: users }, 100),
-      ended('verify', 130, 'done', { writtenAt: later(seconds), checks: 3, starting: [], unseen: [], silent: [] }),
+    buildOperation([
+      eventAt({ type: 'users-observed', by: 'muster:reconciler', data: users }, 100),
+      stepDone('verify', 130, 'done', { writtenAt: timeAt(seconds), checks: 3, starting: [], unseen: [], silent: [] }),
     ]);
 
   test('records an outage again when it returns after the test write of `verify`', () => {
@@ -95,8 +95,8 @@ describe('an outage that was recorded at second 100', () => {
     expect(changes(failing, operation)).toMatchObject([{ type: 'users-observed', data: { canWrite: 'none' } }]);
   });
   test('does not record an outage again just because RDS still shows the failover', () => {
-    const moving: Scene = { home: 'lost', dns: [STANDBY], writer: null };
-    const users = summarizeUsers(placementOf({ ...moving, seconds: 100 }));
+    const moving: PlacementScene = { home: 'lost', dns: [STANDBY], writer: null };
+    const users = summarizeUsers(buildPlacement({ ...moving, seconds: 100 }));
     expect([users.canWrite, changes(moving, verifiedWithWriteAt(120, users))]).toEqual(['none', []]);
   });
   test('an outage stays recorded when the test write of `verify` came before it', () => {
@@ -107,15 +107,15 @@ describe('an outage that was recorded at second 100', () => {
 });
 
 test('remembers when home last answered after it is lost again', () => {
-  expect(operationWith([seen('impaired', 60), seen('lost', 120)]).home.answeredAt).toBe(later(60));
-  expect(operationWith([seen('lost', 60)]).home.answeredAt).toBeUndefined();
+  expect(buildOperation([seen('impaired', 60), seen('lost', 120)]).home.answeredAt).toBe(timeAt(60));
+  expect(buildOperation([seen('lost', 60)]).home.answeredAt).toBeUndefined();
 });
 
 test('a planned move records the loss and the recovery of home once each', () => {
   const data = { region: HOME, isLost: true };
-  const lost = timed({ type: 'region-observed', by: 'muster:reconciler', data }, 100);
-  const recorded = (scene: Scene, events: (typeof lost)[]) =>
-    changes(scene, approvedOperation(events, planned('healthy'))).flatMap((one) =>
+  const lost = eventAt({ type: 'region-observed', by: 'muster:reconciler', data }, 100);
+  const recorded = (scene: PlacementScene, events: (typeof lost)[]) =>
+    changes(scene, approvedOperation(events, buildPlanAndFacts('healthy'))).flatMap((one) =>
       one.type === 'region-observed' ? [one.data] : [],
     );
   expect([recorded({}, []), recorded({ home: 'lost' }, [])]).toEqual([[], [data]]);
@@ -123,57 +123,57 @@ test('a planned move records the loss and the recovery of home once each', () =>
 });
 
 test('home is not recorded as lost while its health check cannot be sent', () => {
-  const placement = placementOf({ seconds: 200, home: 'lost' });
+  const placement = buildPlacement({ seconds: 200, home: 'lost' });
   const frontDoor = { ...unknown('EMFILE', NO_RESOURCES_CODE), at: placement.at };
   const regions = { ...placement.regions, [HOME]: { ...getRegionPlacement(placement, HOME), frontDoor } };
   for (const verdict of ['healthy', 'impaired'] as const) {
-    const operation = approvedOperation([], planned(verdict));
-    const events = listPlacementEvents(operation, shop(), { ...placement, regions }, NO_FINDINGS);
+    const operation = approvedOperation([], buildPlanAndFacts(verdict));
+    const events = listPlacementEvents(operation, getShop(), { ...placement, regions }, NO_FINDINGS);
     expect(events.filter(({ type }) => type !== 'users-observed')).toEqual([]);
   }
 });
 
 describe('missing credentials for the application’s account', () => {
   function observe(result: 'ok' | 'silent'): Placement {
-    const placement = placementOf({ seconds: 200, home: result === 'ok' ? 'ok' : 'lost' });
+    const placement = buildPlacement({ seconds: 200, home: result === 'ok' ? 'ok' : 'lost' });
     const notAsked = { ...unknown('STS fails', NO_CREDENTIALS_CODE), at: placement.at };
     const home = { ...getRegionPlacement(placement, HOME), cluster: notAsked, services: { web: notAsked } };
     return { ...placement, writer: notAsked, regions: { ...placement.regions, [HOME]: home } };
   }
   const listHomeChanges = (result: 'ok' | 'silent', operation: Operation) =>
-    listPlacementEvents(operation, shop(), observe(result), NO_FINDINGS).filter(
+    listPlacementEvents(operation, getShop(), observe(result), NO_FINDINGS).filter(
       ({ type }) => type !== 'users-observed',
     );
   const data = { region: HOME, isLost: true };
   const lostWhilePlanned = approvedOperation(
-    [timed({ type: 'region-observed', by: 'muster:reconciler', data }, 100)],
-    planned('healthy'),
+    [eventAt({ type: 'region-observed', by: 'muster:reconciler', data }, 100)],
+    buildPlanAndFacts('healthy'),
   );
 
   test('missing credentials do not count as an API failure in the home region', () => {
-    const probes = listRegionProbes(observe('ok'), shop(), HOME);
+    const probes = listRegionProbes(observe('ok'), getShop(), HOME);
     expect(new Set(probes.map(({ result }) => result))).toEqual(new Set(['ok', 'untold']));
   });
 
   test('without credentials, an unreachable load balancer does not change home’s recorded health', () => {
-    for (const operation of [operationWith(), operationWith([seen('impaired', 60)]), lostWhilePlanned])
+    for (const operation of [buildOperation(), buildOperation([seen('impaired', 60)]), lostWhilePlanned])
       expect(listHomeChanges('silent', operation)).toEqual([]);
   });
 
   test('without credentials, a planned move records that an unreachable home cannot be checked', () => {
     const isUnchecked = (result: 'ok' | 'silent', operation: Operation): boolean =>
-      listPlacementEvents(operation, shop(), observe(result), NO_FINDINGS).some(
+      listPlacementEvents(operation, getShop(), observe(result), NO_FINDINGS).some(
         (event) => event.type === 'users-observed' && event.data.isHomeUnchecked === true,
       );
-    const plannedMove = approvedOperation([], planned('healthy'));
+    const plannedMove = approvedOperation([], buildPlanAndFacts('healthy'));
     expect(isUnchecked('silent', plannedMove)).toBe(true);
     expect(isUnchecked('ok', plannedMove)).toBe(false);
     expect(isUnchecked('silent', lostWhilePlanned)).toBe(false);
-    expect(isUnchecked('silent', operationWith())).toBe(false);
+    expect(isUnchecked('silent', buildOperation())).toBe(false);
   });
 
   test('without credentials, a responding load balancer changes home from `lost` to `impaired`', () => {
-    expect(listHomeChanges('ok', operationWith())).toMatchObject([{ data: { verdict: 'impaired' } }]);
+    expect(listHomeChanges('ok', buildOperation())).toMatchObject([{ data: { verdict: 'impaired' } }]);
     expect(listHomeChanges('ok', lostWhilePlanned)).toMatchObject([{ data: { isLost: false } }]);
   });
 });

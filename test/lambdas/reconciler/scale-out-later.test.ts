@@ -1,16 +1,16 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { retryScaleOut } from '../../../lambdas/reconciler/scale-out-later.ts';
 import { AT_HOME, AWAY } from '../../core/placed.ts';
-import { fakeAws, inputsOf } from '../aws.ts';
-import { place } from '../place.ts';
-import { ended } from '../steps/fixture.ts';
-import { found } from './found.ts';
-import { approvals, approvedBy, end, noReturn } from './operations.ts';
+import { fakeAws, listInputs } from '../aws.ts';
+import { stepDone } from '../steps/fixture.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { APPROVING_VOTES, approvedAt, noReturnAt, operationEnded } from './operations.ts';
+import { setUpReconciler } from './set-up-reconciler.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const RUNNING = [...approvedBy(60), noReturn(80), ended('scale-out', 200, 'skipped')];
-const ENDED = [...RUNNING, end('failed', 400)];
+const RUNNING = [...approvedAt(60), noReturnAt(80), stepDone('scale-out', 200, 'skipped')];
+const ENDED = [...RUNNING, operationEnded('failed', 400)];
 const fakeServices = (desiredCount: number, runningCount: number) =>
   fakeAws({
     DescribeServices: { services: [{ status: 'ACTIVE', desiredCount, runningCount }] },
@@ -20,17 +20,20 @@ const fakeServices = (desiredCount: number, runningCount: number) =>
   });
 
 test('the reconciler completes a skipped scale-out only once', async () => {
-  place(AWAY);
-  const { run, runAgain, told } = await found(ENDED, 460, approvals);
+  stubPlacement(AWAY);
+  const { run, runAgain, listNewEvents } = await setUpReconciler(ENDED, 460, APPROVING_VOTES);
   const calls = fakeServices(1, 1);
   await run(retryScaleOut);
-  expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ service: 'web', desiredCount: 6 }, { service: 'orders' }]);
+  expect(listInputs(calls, 'UpdateService')).toMatchObject([
+    { service: 'web', desiredCount: 6 },
+    { service: 'orders' },
+  ]);
   fakeServices(6, 1);
   await runAgain(retryScaleOut);
-  expect(told()).toMatchObject(Array(2).fill({ data: { note: { kind: 'capacity-set' } } }));
+  expect(listNewEvents()).toMatchObject(Array(2).fill({ data: { note: { kind: 'capacity-set' } } }));
   const laterCalls = fakeServices(2, 1);
   await runAgain(retryScaleOut);
-  expect(inputsOf(laterCalls, 'UpdateService')).toEqual([]);
+  expect(listInputs(laterCalls, 'UpdateService')).toEqual([]);
 });
 
 test.each([
@@ -38,8 +41,8 @@ test.each([
   ['the move has not reached the users', AWAY, RUNNING, 260],
   ['a day has passed', AWAY, ENDED, 90_000],
 ] as const)('the reconciler does not complete a skipped scale-out if %s', async (_, where, events, now_s) => {
-  place(where);
+  stubPlacement(where);
   const calls = fakeServices(1, 1);
-  await (await found(events, now_s, approvals)).run(retryScaleOut);
-  expect(inputsOf(calls, 'UpdateService')).toEqual([]);
+  await (await setUpReconciler(events, now_s, APPROVING_VOTES)).run(retryScaleOut);
+  expect(listInputs(calls, 'UpdateService')).toEqual([]);
 });

@@ -2,26 +2,26 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { shouldServeStrandedUsers } from '../../../lambdas/reconciler/stranded-users.ts';
 import type { Guard } from '../../../lambdas/steps/guard.ts';
-import { later, service, shop, timed } from '../../core/fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
-import { type Call, fakeAws } from '../aws.ts';
-import { acted, ended } from '../steps/fixture.ts';
-import { approvals, approvedBy, noReturn, operationWith } from './operations.ts';
+import { eventAt, getShop, observedService, timeAt } from '../../core/fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../core/placements.ts';
+import { type FakeAwsCall, fakeAws } from '../aws.ts';
+import { stepActing, stepDone } from '../steps/fixture.ts';
+import { APPROVING_VOTES, approvedAt, buildOperation, noReturnAt } from './operations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const waiting = timed(
+const waiting = eventAt(
   { type: 'step-looked', by: 'muster', data: { step: 'switch-traffic', says: '', waitsFor: 'route53-api' } },
   300,
 );
-const opened = timed(
+const opened = eventAt(
   { type: 'fence-observed', by: 'muster', data: { fence: 'unknown', detail: '', isOpenForUsers: true } },
   400,
 );
-const moved = [acted('switch-traffic', { kind: 'put-flag', flag: 'f' }, 500), ended('switch-traffic', 560)];
-const withTable = { ...shop(), data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] };
+const moved = [stepActing('switch-traffic', { kind: 'put-flag', flag: 'f' }, 500), stepDone('switch-traffic', 560)];
+const withTable = { ...getShop(), data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] };
 
-interface Case extends Scene {
+interface Case extends PlacementScene {
   readonly events?: readonly (typeof waiting)[];
   readonly app?: ApplicationConfig;
   readonly running?: number;
@@ -52,7 +52,7 @@ test.each<[string, Case, boolean]>([
   ['caches may still lead there', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 600 }, true],
   ['users have left', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 900 }, false],
 ])('decides whether a fenced home region may serve users when %s', async (_, options, expected) => {
-  const { events = [waiting], app = shop(), running = 0, synchronization = 'connected', ...scene } = options;
+  const { events = [waiting], app = getShop(), running = 0, synchronization = 'connected', ...scene } = options;
   const { snapshot_s, isWriterInOwnView = false } = options;
   const listMembers = (isHomeWriter: boolean) => [
     { DBClusterArn: `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-usw2`, IsWriter: !isHomeWriter },
@@ -63,7 +63,7 @@ test.each<[string, Case, boolean]>([
     },
   ];
   fakeAws({
-    DescribeGlobalClusters: (_: never, { region }: Call) => ({
+    DescribeGlobalClusters: (_: never, { region }: FakeAwsCall) => ({
       GlobalClusters: [
         {
           GlobalClusterIdentifier: 'shop',
@@ -77,14 +77,14 @@ test.each<[string, Case, boolean]>([
         DBClusterSnapshotIdentifier: 'rds:unplanned-global-failover-shop-use1-1',
         DBClusterIdentifier: 'shop-use1',
         Status: 'creating',
-        SnapshotCreateTime: new Date(later(seconds)),
+        SnapshotCreateTime: new Date(timeAt(seconds)),
       })),
     },
   });
-  const placement = placementOf({ writer: STANDBY, takesRemoteWrites: true, seconds: 450, ...scene });
+  const placement = buildPlacement({ writer: STANDBY, takesRemoteWrites: true, seconds: 450, ...scene });
   const guard = { observePlacement: async () => placement } as Guard;
-  const services = [{ ok: true, value: service({ desired: running, running }) } as const];
-  const operation = operationWith([...approvedBy(60), noReturn(80), ...events], approvals);
+  const services = [{ ok: true, value: observedService({ desired: running, running }) } as const];
+  const operation = buildOperation([...approvedAt(60), noReturnAt(80), ...events], APPROVING_VOTES);
   expect(await shouldServeStrandedUsers(operation, app, { listeners: [], services, workers: [] }, guard)).toBe(
     expected,
   );

@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import { decideFence } from '../../../core/engine/fence/decide.ts';
 import { describeUndoneFence, rememberFenceChange } from '../../../lambdas/reconciler/undone-fence.ts';
-import { approvedOperation, planned, service, shop } from '../../core/fixture.ts';
-import { acted } from '../steps/fixture.ts';
-import { fenceStep } from './operations.ts';
+import { approvedOperation, buildPlanAndFacts, getShop, observedService } from '../../core/fixture.ts';
+import { stepActing } from '../steps/fixture.ts';
+import { fenceStepDone } from './operations.ts';
 
-const LOST = planned('lost');
+const LOST = buildPlanAndFacts('lost');
 const UNREAD = { min: undefined, max: undefined, unreadParts: { bounds: 'HTTP 503' } };
 
 const planStop = (change: Partial<ServiceObserved>) =>
   decideFence(
-    { listeners: [], workers: [], services: [{ ok: true, value: service({ min: 2, desired: 2, ...change }) }] },
-    { plan: LOST.plan, app: shop(), parts: ['services'] },
+    { listeners: [], workers: [], services: [{ ok: true, value: observedService({ min: 2, desired: 2, ...change }) }] },
+    { plan: LOST.plan, app: getShop(), parts: ['services'] },
   ).changes;
 
 test.each([
@@ -27,7 +27,7 @@ test.each([
 });
 
 test('no tool is blamed for a minimum that outlasted a confirmed fence', () => {
-  const acts = [...planStop({}), ...planStop(UNREAD)].map(({ act }) => acted('fence', act, 110));
-  const operation = approvedOperation([...acts, fenceStep('fenced', 120)], LOST);
+  const acts = [...planStop({}), ...planStop(UNREAD)].map(({ act }) => stepActing('fence', act, 110));
+  const operation = approvedOperation([...acts, fenceStepDone('fenced', 120)], LOST);
   expect(describeUndoneFence(planStop({}), operation, { operations: [] }, 0)).toContain('Auto scaling');
 });

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { requireChannelAccess } from '../../../lambdas/slack/channel-access.ts';
-import { asked } from '../../core/messages-world.ts';
+import { requestedPromote } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
 
 afterEach(() => {
@@ -16,7 +16,7 @@ test.each([
   ['is gone', { id: 'C0OTHER' }, {}, /C0DR|slack\.channel/],
   ['is well, and the token is dead', {}, { botToken: 'xoxb-another' }, /copy it again/],
 ])('the hourly check fails if the channel %s', async (_, change, spec, why) => {
-  const world = new NotifyWorld(asked());
+  const world = new NotifyWorld(requestedPromote());
   await world.during(requireChannelAccess(world.slack, 'C0DR'));
   const { workspace } = world.simulated;
   const channels = workspace.spec.channels.map((one) => (one.id === 'C0DR' ? { ...one, ...change } : one));
@@ -25,7 +25,7 @@ test.each([
 });
 
 test('the channel access check does not fail when Slack is unresponsive', async () => {
-  const world = new NotifyWorld(asked());
+  const world = new NotifyWorld(requestedPromote());
   world.simulated.faults.set('hang');
   await world.during(requireChannelAccess(world.slack, 'C0DR'));
 });

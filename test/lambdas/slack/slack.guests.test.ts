@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { parseSlackAccount } from '../../../core/base/slack-account.ts';
 import { postToChannelOrApprovers } from '../../../lambdas/features/watch/notify.ts';
 import type { Slack } from '../../../lambdas/slack/slack.ts';
-import { config } from '../../core/fixture.ts';
+import { buildTestConfig } from '../../core/fixture.ts';
 
 test('direct-message alerts skip guests but include approvers whose account lookup fails', async () => {
   const recipients: string[] = [];
   const slack: Pick<Slack, 'postMessage' | 'readAccount'> = {
     postMessage: async (channel) => {
-      if (channel === config().slack.channel)
+      if (channel === buildTestConfig().slack.channel)
         return { ok: false, failure: { kind: 'rejected', code: 'is_archived', why: 'archived' } };
       recipients.push(channel);
       return { ok: true, value: { channel, ts: '1.1' } };
@@ -18,6 +18,11 @@ test('direct-message alerts skip guests but include approvers whose account look
         ? { ok: false, failure: { kind: 'slack-down', why: 'HTTP 503' } }
         : { ok: true, value: parseSlackAccount(user, { is_restricted: user === 'U0CHEN' }, undefined) },
   };
-  await postToChannelOrApprovers({ config: config(), name: 'shop' }, slack, { text: 'down', blocks: [] }, 'key');
+  await postToChannelOrApprovers(
+    { config: buildTestConfig(), name: 'shop' },
+    slack,
+    { text: 'down', blocks: [] },
+    'key',
+  );
   expect(recipients).toEqual(['U0ANA', 'U0BO']);
 });

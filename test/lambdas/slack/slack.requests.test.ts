@@ -5,7 +5,7 @@ import { parseSlackAccount } from '../../../core/base/slack-account.ts';
 import { isSignedWithKey } from '../../../lambdas/slack/receiver/verify.ts';
 import { toSlackFailure } from '../../../lambdas/slack/slack.ts';
 import { parsePayload, parsePayloadIds } from '../../../lambdas/slack/slack-payloads.ts';
-import { asked, config } from '../../core/messages-world.ts';
+import { requestedPromote, TEAM_CONFIG } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
 
 afterEach(() => vi.unstubAllGlobals());
@@ -152,7 +152,7 @@ describe('a request from Slack', () => {
 
 describe('the account as Slack describes it', () => {
   const refusalOf = (user: Record<string, unknown>, organisation?: string) =>
-    checkSlackAccount(config, parseSlackAccount('U0ANA', user, organisation))?.code;
+    checkSlackAccount(TEAM_CONFIG, parseSlackAccount('U0ANA', user, organisation))?.code;
   const member = { id: 'U0ANA', team_id: 'T0HARBOUR', deleted: false, is_bot: false, is_restricted: false };
 
   test('only active, full members of the Slack workspace are accepted', () => {
@@ -200,7 +200,7 @@ describe('the account as Slack describes it', () => {
 
 describe('the Slack client', () => {
   test('the Slack client returns results for successful calls and error codes for rejected ones', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const { slack } = world;
     expect(await world.during(slack.readAccount('U0ANA'))).toMatchObject({
       ok: true,
@@ -219,7 +219,7 @@ describe('the Slack client', () => {
   });
 
   test('the Slack client times out within ten seconds, including one retry', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 3_600_000, 'hang');
     expect(await world.during(world.slack.readAccount('U0ANA'))).toMatchObject({
@@ -231,7 +231,7 @@ describe('the Slack client', () => {
   });
 
   test('the Slack client rejects a `response_url` that is not Slack’s HTTPS host', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const fetched = vi.fn();
     vi.stubGlobal('fetch', fetched);
     for (const url of ['https://hooks.slack.com.evil.example/x', 'http://hooks.slack.com/x', '']) {
@@ -244,7 +244,7 @@ describe('the Slack client', () => {
   });
 
   test('editing a message preserves the links in its text', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const posted = await world.during(world.slack.postMessage('C0DR', { text: 'one', blocks: [] }));
     if (!posted.ok) throw new Error('not posted');
     const text = 'See <https://example.com/x|an earlier message>.';

@@ -1,76 +1,52 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { EventType, NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import type { EventType } from '../../../core/engine/ledger/ledger.ts';
+import type { StepResult } from '../../../core/engine/runner/protocol.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
-import type { PagingDependencies } from '../../../lambdas/engine/page.ts';
 import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { close, getCloseOutcome } from '../../../lambdas/steps/close/step.ts';
 import { confirm } from '../../../lambdas/steps/confirm/step.ts';
 import { readApproval } from '../../../lambdas/steps/read-approval/step.ts';
 import { report } from '../../../lambdas/steps/report/step.ts';
 import { requestApproval } from '../../../lambdas/steps/request-approval/step.ts';
-import { END, FAILOVER, resource } from '../../core/acts.ts';
-import { config, digest, HOME, ID, later, NONCE, opening, planned, timed, vote } from '../../core/fixture.ts';
+import { END_OPERATION, FAILOVER, parseResource } from '../../core/acts.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  HOME,
+  hashText,
+  listRequestEvents,
+  NONCE,
+  OPERATION_ID,
+  timeAt,
+} from '../../core/fixture.ts';
 import { AT_HOME } from '../../core/placed.ts';
-import { fakeAws, inputsOf, silence } from '../aws.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../memory-ledger.ts';
-import { observer, place } from '../place.ts';
+import { fakeAws, listInputs, timeoutError } from '../aws.ts';
 import { prewarmed } from '../reconciler/operations.ts';
-import { connect, net } from '../web.ts';
-import { ended } from './fixture.ts';
+import { stubPlacement } from '../stub-placement.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
+import { stepDone } from './fixture.ts';
+import { setUpSteps } from './set-up-steps.ts';
 
 beforeEach(() => {
-  net.resolve = () => new Error('no resolver answers');
-  connect();
+  fakeNetwork.resolve = () => new Error('no resolver answers');
+  stubNetwork();
   vi.spyOn(console, 'log').mockImplementation(() => undefined);
 });
 afterEach(() => vi.restoreAllMocks());
 
-type Timed = ReturnType<typeof timed>;
-const from = planned('lost');
-const yes = vote('bo', 'approve', 59, from.plan);
+type Timed = ReturnType<typeof eventAt>;
+const from = buildPlanAndFacts('lost');
+const yes = castVote('bo', 'approve', 59, from.plan);
 const decision = (round: number, what: 'approved' | 'declined' | 'expired', seconds: number): Timed =>
-  timed(
+  eventAt(
     { type: 'approval-decided', by: 'muster', data: { round, decision: what, by: [], votes: { seq: 0, mac: '' } } },
     seconds,
   );
-const drafted = opening(from.plan, from.facts).slice(0, 2);
-
-/** The ledger with these events, so many seconds after the draft. */
-function at(seconds: number, events: readonly Timed[], votes: readonly Timed[] = [], aborts: readonly Timed[] = []) {
-  let now = later(0);
-  const ledger: MemoryLedger = memoryLedger({ now: () => now });
-  const put = (stream: ReturnType<MemoryLedger['op']>, list: readonly Timed[]): void => {
-    for (const one of list) {
-      now = one.at;
-      ledger.put(stream, one.event);
-    }
-  };
-  put(ledger.op(ID), events);
-  put(ledger.vote(ID), votes);
-  put(ledger.abort(ID), aborts);
-  now = later(seconds);
-  const environment = { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
-  const world: PagingDependencies = {
-    config: config(),
-    environment,
-    ledger,
-    observer,
-    getNow_ms: () => Date.parse(later(seconds)),
-    createNonce: () => 'n0nce',
-    pageFormatter: PAGE_FORMATTERS,
-  };
-  const told = (): NewEvent[] =>
-    (ledger.streams.get(ledger.op(ID)) ?? []).slice(events.length).map(({ event }) => event as NewEvent);
-  const run = (step: (input: StepInput, world: PagingDependencies) => Promise<StepResult>, token?: string) =>
-    step({ operation: ID, step: 'close', ...(token === undefined ? {} : { token }) }, world).then(
-      ({ status }) => status,
-    );
-  return { ledger, world, run, told, types: (): EventType[] => told().map(({ type }) => type) };
-}
-const asked = opening(from.plan, from.facts);
-const ABORT = timed(
+const drafted = listRequestEvents(from.plan, from.facts).slice(0, 2);
+const asked = listRequestEvents(from.plan, from.facts);
+const ABORT = eventAt(
   {
     type: 'abort-accepted',
     by: 'chen',
@@ -78,11 +54,11 @@ const ABORT = timed(
   },
   70,
 );
-const OVER = timed({ type: 'operation-ended', by: 'step:close', data: { outcome: 'declined', why: '' } }, 70);
+const OVER = eventAt({ type: 'operation-ended', by: 'step:close', data: { outcome: 'declined', why: '' } }, 70);
 
 describe('request-approval', () => {
   test('requests approval of the chosen plan once, with a 15-minute deadline', async () => {
-    const of = at(100, drafted);
+    const of = setUpSteps(100, drafted);
     await of.run(requestApproval);
     await of.run(requestApproval);
     expect(of.told()).toMatchObject([
@@ -90,7 +66,7 @@ describe('request-approval', () => {
         type: 'approval-asked',
         data: {
           round: 1,
-          deadline: later(1_000),
+          deadline: timeAt(1_000),
           why: null,
           nonce: 'n0nce',
           planHash: expect.any(String),
@@ -101,7 +77,7 @@ describe('request-approval', () => {
   });
   test('stores the task token and keeps the execution waiting while approval is pending', async () => {
     const calls = fakeAws({ SendTaskSuccess: {} });
-    const of = at(100, asked);
+    const of = setUpSteps(100, asked);
     shown(of);
     expect(await of.run(requestApproval, 'one')).toBe('again');
     expect(of.told()).toMatchObject([{ type: 'approval-waiting', data: { round: 1, token: 'one' } }]);
@@ -114,15 +90,15 @@ describe('request-approval', () => {
     ['the request has expired', asked, [], 1_000],
   ])('request-approval resumes the execution if %s', async (_, events, votes, seconds) => {
     const calls = fakeAws({ SendTaskSuccess: {} });
-    await at(seconds, events, votes).run(requestApproval, 'one');
-    expect(inputsOf(calls, 'SendTaskSuccess')).toEqual([{ taskToken: 'one', output: '{}' }]);
+    await setUpSteps(seconds, events, votes).run(requestApproval, 'one');
+    expect(listInputs(calls, 'SendTaskSuccess')).toEqual([{ taskToken: 'one', output: '{}' }]);
   });
 });
 
 /** The channel has the message of the operation. */
-function shown(of: ReturnType<typeof at>): void {
-  const data = { channel: config().slack.channel, ts: '1' };
-  of.ledger.put(of.ledger.view(ID), { type: 'message-posted', by: 'muster', data });
+function shown(of: ReturnType<typeof setUpSteps>): void {
+  const data = { channel: buildTestConfig().slack.channel, ts: '1' };
+  of.ledger.put(of.ledger.view(OPERATION_ID), { type: 'message-posted', by: 'muster', data });
 }
 
 describe('read-approval', () => {
@@ -133,32 +109,39 @@ describe('read-approval', () => {
       [
         '`stop` when one approver declined',
         asked,
-        [vote('chen', 'decline', 50, from.plan)],
+        [castVote('chen', 'decline', 50, from.plan)],
         [],
         'stop',
         ['approval-decided'],
       ],
       ['`stop` when the operation was aborted', asked, [yes], [ABORT], 'stop', []],
       ['`stop` when the operation has ended', [...asked, OVER], [yes], [], 'stop', []],
-      ['`again` when the voter is not an approver', asked, [vote('dee', 'approve', 50, from.plan)], [], 'again', []],
+      [
+        '`again` when the voter is not an approver',
+        asked,
+        [castVote('dee', 'approve', 50, from.plan)],
+        [],
+        'again',
+        [],
+      ],
       [
         '`again` when the vote was refused',
         asked,
-        [vote('bo', 'approve', 50, from.plan, { accepted: false })],
+        [castVote('bo', 'approve', 50, from.plan, { accepted: false })],
         [],
         'again',
         [],
       ],
     ],
   )('read-approval returns %s', async (_, events, votes, aborts, status, types) => {
-    const of = at(100, events, votes, aborts);
+    const of = setUpSteps(100, events, votes, aborts);
     shown(of);
     expect([await of.run(readApproval), of.types()]).toEqual([status, types]);
   });
 
   test('requests approval a second time when the first request expires', async () => {
     fakeAws({});
-    const of = at(1_000, asked);
+    const of = setUpSteps(1_000, asked);
     expect(await of.run(readApproval)).toBe('ask');
     expect(of.told()).toMatchObject([
       { type: 'approval-decided', data: { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } } },
@@ -166,33 +149,33 @@ describe('read-approval', () => {
         type: 'approval-asked',
         data: {
           round: 2,
-          deadline: later(1_900),
+          deadline: timeAt(1_900),
           nonce: 'n0nce',
         },
       },
     ]);
   });
   test('stops the operation when the second approval request expires', async () => {
-    const again = timed(
+    const again = eventAt(
       {
         type: 'approval-asked',
         by: 'step:read-approval',
         data: {
           round: 2,
-          planHash: hashPlan(from.plan, digest),
-          deadline: later(1_900),
+          planHash: hashPlan(from.plan, hashText),
+          deadline: timeAt(1_900),
           why: 'x',
           nonce: NONCE,
         },
       },
       1_000,
     );
-    const of = at(2_000, [...asked, decision(1, 'expired', 1_000), again]);
+    const of = setUpSteps(2_000, [...asked, decision(1, 'expired', 1_000), again]);
     expect([await of.run(readApproval), of.types()]).toEqual(['stop', ['approval-decided']]);
   });
   test('two concurrent invocations repeat the approval request only once', async () => {
     fakeAws({});
-    const of = at(1_000, asked);
+    const of = setUpSteps(1_000, asked);
     await Promise.all([of.run(readApproval), of.run(readApproval)]);
     expect(of.types().filter((type) => type === 'approval-asked')).toHaveLength(1);
     expect(of.types().filter((type) => type === 'approval-decided')).toHaveLength(1);
@@ -200,7 +183,7 @@ describe('read-approval', () => {
 });
 
 describe('close', () => {
-  const ending = async (of: ReturnType<typeof at>) => {
+  const ending = async (of: ReturnType<typeof setUpSteps>) => {
     await of.run(close);
     const last = of.told().at(-1);
     return last?.type === 'operation-ended' ? last.data : undefined;
@@ -210,62 +193,62 @@ describe('close', () => {
     [
       'a no',
       [...asked, decision(1, 'declined', 80)],
-      [vote('chen', 'decline', 50, from.plan, { reason: 'not now' })],
+      [castVote('chen', 'decline', 50, from.plan, { reason: 'not now' })],
       [],
       { outcome: 'declined', why: expect.stringMatching(/Chen Wei.*not now/) },
     ],
     ['no answer', [...asked, decision(1, 'expired', 80)], [], [], { outcome: 'expired' }],
     [
       'a step that failed',
-      [...asked, decision(1, 'approved', 60), ended('scale-out', 90, 'failed', undefined, 'no decision')],
+      [...asked, decision(1, 'approved', 60), stepDone('scale-out', 90, 'failed', undefined, 'no decision')],
       [yes],
       [],
       { outcome: 'failed', why: expect.stringContaining('no decision') },
     ],
     ['an unknown reason', [...asked, decision(1, 'approved', 60)], [yes], [], { outcome: 'failed' }],
   ])('records why the operation ended: %s', async (_, events, votes, aborts, expected) => {
-    expect(await ending(at(100, events, votes, aborts))).toMatchObject(expected);
+    expect(await ending(setUpSteps(100, events, votes, aborts))).toMatchObject(expected);
   });
   test('records the outcome `aborted` when an abort made a step fail', async () => {
-    const of = at(100, [...asked, ended('scale-out', 90, 'failed')], [], [ABORT]);
-    expect(getCloseOutcome(await requireOperation(of.world, ID), of.world.config).outcome).toBe('aborted');
+    const of = setUpSteps(100, [...asked, stepDone('scale-out', 90, 'failed')], [], [ABORT]);
+    expect(getCloseOutcome(await requireOperation(of.world, OPERATION_ID), of.world.config).outcome).toBe('aborted');
   });
   test('blocks further aborts, then writes the operation’s end once', async () => {
-    const of = at(100, [...asked, decision(1, 'declined', 80)]);
+    const of = setUpSteps(100, [...asked, decision(1, 'declined', 80)]);
     await of.run(close);
     await of.run(close);
     expect(of.types()).toEqual(['operation-ended']);
-    expect((of.ledger.streams.get(of.ledger.abort(ID)) ?? []).map(({ event }) => event.data)).toEqual([
-      { step: 'close', act: END, how: 'ended' },
+    expect((of.ledger.streams.get(of.ledger.abort(OPERATION_ID)) ?? []).map(({ event }) => event.data)).toEqual([
+      { step: 'close', act: END_OPERATION, how: 'ended' },
     ]);
   });
   test('rolls back a declined request’s changes and records any that remain', async () => {
-    place(AT_HOME);
+    stubPlacement(AT_HOME);
     const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
-    const of = at(100, [...asked, prewarmed(10), decision(1, 'declined', 80)]);
+    const of = setUpSteps(100, [...asked, prewarmed(10), decision(1, 'declined', 80)]);
     await of.run(close);
     expect(of.types()).toEqual(['operation-undone', 'operation-ended']);
-    expect(inputsOf(calls, 'UpdateService')).toEqual([{ cluster: 'shop', service: 'web', desiredCount: 1 }]);
-    const failing = at(100, [...asked, prewarmed(10), decision(1, 'declined', 80)]);
-    fakeAws({ RegisterScalableTarget: silence() });
+    expect(listInputs(calls, 'UpdateService')).toEqual([{ cluster: 'shop', service: 'web', desiredCount: 1 }]);
+    const failing = setUpSteps(100, [...asked, prewarmed(10), decision(1, 'declined', 80)]);
+    fakeAws({ RegisterScalableTarget: timeoutError() });
     await failing.run(close);
     expect(failing.told()[0]).toMatchObject({
-      data: { done: [], left: [{ resource: resource('ecs web'), why: { code: 'silent' } }] },
+      data: { done: [], left: [{ resource: parseResource('ecs web'), why: { code: 'silent' } }] },
     });
   });
   test('keeps an expired request’s pre-warmed capacity for the configured time', async () => {
     const calls = fakeAws({});
-    const of = at(100, [...asked, prewarmed(10), decision(1, 'expired', 80)]);
+    const of = setUpSteps(100, [...asked, prewarmed(10), decision(1, 'expired', 80)]);
     await of.run(close);
     expect(calls).toEqual([]);
     expect(of.told()[0]).toMatchObject({
       type: 'step-noted',
-      data: { note: { kind: 'prewarm-kept', until: later(3_700) } },
+      data: { note: { kind: 'prewarm-kept', until: timeAt(3_700) } },
     });
   });
   test('rolls back nothing after the point of no return', async () => {
     const calls = fakeAws({});
-    const gone = timed(
+    const gone = eventAt(
       {
         type: 'step-acting',
         by: 'step:promote-database',
@@ -273,7 +256,7 @@ describe('close', () => {
       },
       85,
     );
-    const open = timed(
+    const open = eventAt(
       {
         type: 'no-return',
         by: 'step:promote-database',
@@ -281,7 +264,7 @@ describe('close', () => {
       },
       86,
     );
-    const of = at(100, [...asked, prewarmed(10), decision(1, 'approved', 60), gone], [yes], [open]);
+    const of = setUpSteps(100, [...asked, prewarmed(10), decision(1, 'approved', 60), gone], [yes], [open]);
     await of.run(close);
     expect(calls).toEqual([]);
     expect(of.told()[0]).toMatchObject({ data: { note: { kind: 'capacity-kept' } } });
@@ -292,16 +275,16 @@ describe('report', () => {
   const verified = (outcome: 'done' | 'skipped', detail = '') => [
     ...asked,
     decision(1, 'approved', 60),
-    ended('verify', 90, outcome, undefined, detail),
+    stepDone('verify', 90, outcome, undefined, detail),
   ];
   test('reports success only after a verification', async () => {
-    const done = at(100, verified('done'), [yes]);
+    const done = setUpSteps(100, verified('done'), [yes]);
     expect(await done.run(report)).toBe('done');
     expect(done.told().at(-1)).toMatchObject({
       type: 'operation-ended',
       data: { outcome: 'succeeded' },
     });
-    const skipped = at(100, verified('skipped', 'skipped by bo: it is fine'), [yes]);
+    const skipped = setUpSteps(100, verified('skipped', 'skipped by bo: it is fine'), [yes]);
     await skipped.run(report);
     expect(skipped.told().at(-1)).toMatchObject({
       data: {
@@ -314,21 +297,23 @@ describe('report', () => {
     ['was not verified', [...asked, decision(1, 'approved', 60)], []],
     ['was aborted', verified('done'), [ABORT]],
   ])('the report step stops if the operation %s', async (_, events, aborts) => {
-    const of = at(100, events, [yes], aborts);
+    const of = setUpSteps(100, events, [yes], aborts);
     expect([await of.run(report), of.types()]).toEqual(['stop', []]);
   });
   test('the report step blocks later aborts and ends the operation only once', async () => {
-    const of = at(100, verified('done'), [yes]);
+    const of = setUpSteps(100, verified('done'), [yes]);
     await of.run(report);
     expect(await of.run(report)).toBe('done');
     expect(of.types()).toEqual(['step-started', 'step-done', 'operation-ended']);
-    expect((of.ledger.streams.get(of.ledger.abort(ID)) ?? []).map(({ event }) => event.type)).toEqual(['no-return']);
+    expect((of.ledger.streams.get(of.ledger.abort(OPERATION_ID)) ?? []).map(({ event }) => event.type)).toEqual([
+      'no-return',
+    ]);
   });
   test('the report warns about the home region only after a forced move', async () => {
     const notesOf = async (verdict: 'lost' | 'healthy') => {
-      const { plan, facts } = planned(verdict);
-      const events = [...opening(plan, facts), decision(1, 'approved', 60), ended('verify', 90)];
-      const of = at(100, events, [vote('bo', 'approve', 59, plan)]);
+      const { plan, facts } = buildPlanAndFacts(verdict);
+      const events = [...listRequestEvents(plan, facts), decision(1, 'approved', 60), stepDone('verify', 90)];
+      const of = setUpSteps(100, events, [castVote('bo', 'approve', 59, plan)]);
       await of.run(report);
       const last = of.told().at(-1);
       return last?.type === 'operation-ended' ? (last.data.report?.notes ?? []).join() : 'not ended';
@@ -340,12 +325,12 @@ describe('report', () => {
     const events = [
       ...asked,
       decision(1, 'approved', 60),
-      ended('preflight', 65, 'done', { home: 'silent', silentSince: later(3) }),
-      ended('promote-database', 80, 'done', { by: 'failover', copiedUntil: later(-5), why: '' }),
-      ended('verify', 90, 'done', { writtenAt: later(88), checks: 3, starting: [], unseen: [], silent: [] }),
+      stepDone('preflight', 65, 'done', { home: 'silent', silentSince: timeAt(3) }),
+      stepDone('promote-database', 80, 'done', { by: 'failover', copiedUntil: timeAt(-5), why: '' }),
+      stepDone('verify', 90, 'done', { writtenAt: timeAt(88), checks: 3, starting: [], unseen: [], silent: [] }),
     ];
     fakeAws({});
-    const silent = at(100, events, [yes]);
+    const silent = setUpSteps(100, events, [yes]);
     await silent.run(report);
     expect(silent.told().at(-1)).toMatchObject({ data: { report: { rpo_s: 8, rto_s: 74 } } });
     fakeAws({
@@ -353,7 +338,7 @@ describe('report', () => {
       DescribeScalableTargets: {},
       DescribeTargetHealth: {},
     });
-    const back = at(100, events, [yes]);
+    const back = setUpSteps(100, events, [yes]);
     await back.run(report);
     expect(back.told().at(-1)).toMatchObject({
       data: { report: { rpo_s: null, isUnbounded: true } },
@@ -364,22 +349,22 @@ describe('report', () => {
 describe('confirm, the self-test’s last step', () => {
   const approved = [...asked, decision(1, 'approved', 60)];
   test('the self-test succeeds once its Slack message is posted and edited', async () => {
-    const of = at(70, approved, [yes]);
+    const of = setUpSteps(70, approved, [yes]);
     expect([await of.run(confirm), of.types()]).toEqual(['again', []]);
     shown(of);
     expect([await of.run(confirm), of.types()]).toEqual(['again', []]);
-    of.ledger.put(of.ledger.view(ID), { type: 'thread-told', by: 'muster', data: { opSeq: 3, voteSeq: 0 } });
+    of.ledger.put(of.ledger.view(OPERATION_ID), { type: 'thread-told', by: 'muster', data: { opSeq: 3, voteSeq: 0 } });
     expect(await of.run(confirm)).toBe('done');
     await of.run(confirm);
     expect(of.told()).toMatchObject([{ type: 'operation-ended', data: { outcome: 'succeeded' } }]);
   });
   test('the self-test fails when no Slack message is posted within six minutes', async () => {
-    expect(await at(60 + 359, approved, [yes]).run(confirm)).toBe('again');
-    const of = at(60 + 360, approved, [yes]);
+    expect(await setUpSteps(60 + 359, approved, [yes]).run(confirm)).toBe('again');
+    const of = setUpSteps(60 + 360, approved, [yes]);
     expect([await of.run(confirm), of.told()]).toMatchObject(['done', [{ data: { outcome: 'failed' } }]]);
   });
   test('the self-test fails when its Slack message is not edited within six minutes', async () => {
-    const of = at(60 + 360, approved, [yes]);
+    const of = setUpSteps(60 + 360, approved, [yes]);
     shown(of);
     await of.run(confirm);
     expect(of.told()).toMatchObject([
@@ -387,7 +372,7 @@ describe('confirm, the self-test’s last step', () => {
     ]);
   });
   test('the self-test stops when the ledger has no approving vote', async () => {
-    const of = at(70, approved);
+    const of = setUpSteps(70, approved);
     shown(of);
     expect([await of.run(confirm), of.types()]).toEqual(['stop', []]);
   });

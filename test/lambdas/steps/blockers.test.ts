@@ -7,15 +7,25 @@ import { decideOnMoveBlocker, findPlannedMoveBlocker } from '../../../lambdas/st
 import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
 import { FAILOVER } from '../../core/acts.ts';
-import { config, database, HOME, ID, opening, planned, STANDBY, shop, termsWith } from '../../core/fixture.ts';
-import { fakeAws, inTurn, no, redirect, silence } from '../aws.ts';
-import { connect, net } from '../web.ts';
-import { acted, ended } from './fixture.ts';
-import { looking } from './observe-context.ts';
+import {
+  buildPlanAndFacts,
+  buildTerms,
+  buildTestConfig,
+  getShop,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  observedDatabase,
+  STANDBY,
+} from '../../core/fixture.ts';
+import { answerInTurn, clientError, fakeAws, redirect, timeoutError } from '../aws.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
+import { stepActing, stepDone } from './fixture.ts';
+import { buildObserveContext } from './observe-context.ts';
 
-const { blog } = config().applications;
+const { blog } = buildTestConfig().applications;
 if (blog === undefined) throw new Error('muster.yaml has no application blog');
-const byRecord = { ...shop(), traffic: blog.traffic };
+const byRecord = { ...getShop(), traffic: blog.traffic };
 const { home, standby, record } = byRecord.traffic;
 const alias = (target: string, more: object = {}) => ({
   Name: `${record}.`,
@@ -24,15 +34,19 @@ const alias = (target: string, more: object = {}) => ({
   ...more,
 });
 const hasSets = (...ResourceRecordSets: object[]) => fakeAws({ ListResourceRecordSets: { ResourceRecordSets } });
-type Events = ReturnType<typeof ended>[];
+type Events = ReturnType<typeof stepDone>[];
 const promote = (app = byRecord, events: Events = [], verdict: 'healthy' | 'lost' = 'healthy') => {
-  const { context, ledger } = looking('preflight', 130, { app, from: planned(verdict, { app }), events });
+  const { context, ledger } = buildObserveContext('preflight', 130, {
+    app,
+    from: buildPlanAndFacts(verdict, { app }),
+    events,
+  });
   return { ...context, ledger };
 };
 
 beforeEach(() => {
-  net.resolve = () => ['203.0.113.1'];
-  connect();
+  fakeNetwork.resolve = () => ['203.0.113.1'];
+  stubNetwork();
 });
 afterEach(() => vi.restoreAllMocks());
 
@@ -47,15 +61,15 @@ describe('blockers of a planned promote', () => {
   });
   test('a load balancer name that no longer exists blocks the move', async () => {
     hasSets(alias(home.target));
-    net.resolve = () => undefined;
+    fakeNetwork.resolve = () => undefined;
     expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining(standby.target) });
-    net.resolve = () => new Error('ETIMEOUT');
+    fakeNetwork.resolve = () => new Error('ETIMEOUT');
     expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
   test('Route 53 throttling temporarily blocks a move only with the `record` strategy', async () => {
-    fakeAws({ ListResourceRecordSets: no('Throttling') });
+    fakeAws({ ListResourceRecordSets: clientError('Throttling') });
     expect(await findPlannedMoveBlocker(promote())).toMatchObject({ isTransient: true });
-    expect(await findPlannedMoveBlocker(promote(shop()))).toBeUndefined();
+    expect(await findPlannedMoveBlocker(promote(getShop()))).toBeUndefined();
   });
   test.each([
     ['ACTIVE', undefined],
@@ -86,9 +100,9 @@ test.each([
   ['a forced move', () => promote(byRecord, [], 'lost')],
   [
     'a move past its point of no return',
-    () => promote(byRecord, [acted('promote-database', FAILOVER, 110, undefined, true)]),
+    () => promote(byRecord, [stepActing('promote-database', FAILOVER, 110, undefined, true)]),
   ],
-  ['people who have skipped the check', () => promote(byRecord, [ended('preflight', 110, 'skipped')])],
+  ['people who have skipped the check', () => promote(byRecord, [stepDone('preflight', 110, 'skipped')])],
 ])('no blocker is checked for %s', async (_, createContext) => {
   const calls = hasSets();
   expect([await findPlannedMoveBlocker(createContext()), calls]).toEqual([undefined, []]);
@@ -107,9 +121,14 @@ describe('blockers of a failback', () => {
     } as const;
     const context = promote();
     const { ledger, operation } = context;
-    ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
-    const away = opening(operation.plan, operation.facts, 'ana', termsWith(byRecord));
-    for (const { event } of [...away, acted('switch-traffic', FAILOVER, 110, change)]) ledger.put(ledger.op(ID), event);
+    ledger.put(ledger.app('shop'), {
+      type: 'operation-started',
+      by: 'ana',
+      data: { operation: OPERATION_ID, by: 'ana' },
+    });
+    const away = listRequestEvents(operation.plan, operation.facts, 'ana', buildTerms(byRecord));
+    for (const { event } of [...away, stepActing('switch-traffic', FAILOVER, 110, change)])
+      ledger.put(ledger.op(OPERATION_ID), event);
     const { traffic } = context.operation.plan;
     const plan: Plan = {
       ...context.operation.plan,
@@ -140,11 +159,11 @@ describe('blockers of a failback', () => {
   });
   test('a recreated load balancer blocks the failback until muster.yaml names it', async () => {
     hasSets(moved.after);
-    net.resolve = (_, name) => (name === home.target ? undefined : ['203.0.113.1']);
+    fakeNetwork.resolve = (_, name) => (name === home.target ? undefined : ['203.0.113.1']);
     expect((await findPlannedMoveBlocker(failback()))?.why).toContain(home.target);
     const traffic = withTarget(byRecord.traffic, 'home', 'next.elb.us-east-1.amazonaws.com');
     expect(await findPlannedMoveBlocker(failback({ ...byRecord, traffic }))).toBeUndefined();
-    expect(net.looked.at(-1)).toContain(traffic.home.target);
+    expect(fakeNetwork.looked.at(-1)).toContain(traffic.home.target);
   });
 });
 
@@ -158,7 +177,7 @@ test.each([
 
 describe('blockers just before a switchover', () => {
   const ready = (checked_s: number) =>
-    promote(byRecord, [ended('preflight', checked_s), ended('fence', 120), ended('scale-out', 129)]);
+    promote(byRecord, [stepDone('preflight', checked_s), stepDone('fence', 120), stepDone('scale-out', 129)]);
   test.each([
     ['checks for blockers again 30 seconds after preflight', 100, true],
     ['does not check for blockers again 15 seconds after preflight', 115, false],
@@ -168,14 +187,14 @@ describe('blockers just before a switchover', () => {
   });
   test('a switchover waits for a transient blocker after a slow fence', () => {
     const seen = {
-      database: known(database()),
+      database: known(observedDatabase()),
       homeFence: undefined,
       blocker: { why: 'x', isTransient: true as const },
     };
     expect(promoteDatabase.decide(seen, { ...ready(100), elapsed_s: 600 }).do).toBe('wait');
   });
   test('a blocker pauses the step before the switchover is called', () => {
-    const seen = { database: known(database()), homeFence: undefined };
+    const seen = { database: known(observedDatabase()), homeFence: undefined };
     expect(promoteDatabase.decide(seen, ready(100)).do).toBe('change');
     expect(promoteDatabase.decide({ ...seen, blocker: { why: 'x' } }, ready(100)).do).toBe('pause');
   });
@@ -207,26 +226,26 @@ describe('the check for deleted resources that a move needs', () => {
     ResourceRecordSets: [alias(home.target, { Failover: 'PRIMARY', SetIdentifier: 'a', HealthCheckId: 'hc' })],
   };
   test.each([
-    [no('NotFound'), 'bucket muster-flag-usw2 does not exist'],
+    [clientError('NotFound'), 'bucket muster-flag-usw2 does not exist'],
     [redirect('us-east-1'), 'bucket muster-flag-usw2 is in us-east-1'],
-    [no('Forbidden'), undefined],
-    [silence(), undefined],
+    [clientError('Forbidden'), undefined],
+    [timeoutError(), undefined],
   ])('blocks the move only if the S3 flag’s bucket is missing or misplaced (%s)', async (HeadBucket, why) => {
     fakeAws({ HeadBucket });
-    expect(await findPlannedMoveBlocker(promote(shop()))).toEqual(why && { why: expect.stringContaining(why) });
+    expect(await findPlannedMoveBlocker(promote(getShop()))).toEqual(why && { why: expect.stringContaining(why) });
   });
   test('does not check the S3 flag’s bucket again after preflight', async () => {
-    const calls = fakeAws({ ListResourceRecordSets: sets, HeadBucket: no('NotFound') });
-    await findPlannedMoveBlocker(promote(shop(), [ended('preflight', 110)]));
+    const calls = fakeAws({ ListResourceRecordSets: sets, HeadBucket: clientError('NotFound') });
+    await findPlannedMoveBlocker(promote(getShop(), [stepDone('preflight', 110)]));
     expect(calls.map(({ name }) => name)).toEqual(['ListResourceRecordSets']);
   });
   test.each([
-    [no('NoSuchHealthCheck'), 'health check hc does not exist'],
-    [no('AccessDenied'), undefined],
+    [clientError('NoSuchHealthCheck'), 'health check hc does not exist'],
+    [clientError('AccessDenied'), undefined],
   ])('blocks the move only if the Route 53 health check is confirmed missing (%s)', async (GetHealthCheck, why) => {
-    const { traffic } = shop();
+    const { traffic } = getShop();
     const app = {
-      ...shop(),
+      ...getShop(),
       traffic: {
         ...withTarget(withTarget(traffic, 'home', home.target), 'standby', standby.target),
         healthCheckId: 'hc',
@@ -243,14 +262,14 @@ describe('the check for deleted resources that a move needs', () => {
 });
 
 describe('routing controls', () => {
-  const app = byControls(config()).applications['shop'];
+  const app = byControls(buildTestConfig()).applications['shop'];
   if (app?.traffic.strategy !== 'arc') throw new Error('the shop has no routing controls');
   const { controls } = app.traffic;
   const both = [controls.home, controls.standby];
   const [on, off, unreadable] = ['on', 'off', 'unreadable'].map((id) => controls.home.replace(/\w+$/, id));
   const GetRoutingControlState = ({ RoutingControlArn: arn }: { RoutingControlArn: string }) =>
     arn === unreadable
-      ? no('AccessDeniedException')
+      ? clientError('AccessDeniedException')
       : { RoutingControlState: arn === controls.home || arn === on ? 'On' : 'Off' };
   const asserts = (
     AssertedControls: unknown[],
@@ -279,13 +298,13 @@ describe('routing controls', () => {
     ['a closed gate of other controls', gates([off], [on]), false],
     ['a gate that cannot be read', gates([unreadable]), false],
   ])('predicts whether an ARC safety rule blocks the move: %s', async (_, rule, refuses) => {
-    fakeAws({ GetRoutingControlState, ListSafetyRules: inTurn({ NextToken: 'next' }, { SafetyRules: [rule] }) });
+    fakeAws({ GetRoutingControlState, ListSafetyRules: answerInTurn({ NextToken: 'next' }, { SafetyRules: [rule] }) });
     expect((await findPlannedMoveBlocker(promote(app)))?.why.includes('safety rule r1') ?? false).toBe(refuses);
   });
   test.each([
-    [no('ResourceNotFoundException'), { why: expect.stringContaining(controls.home) }],
-    [silence(), { why: expect.stringContaining('No endpoint'), isTransient: true }],
-    [no('AccessDeniedException'), undefined],
+    [clientError('ResourceNotFoundException'), { why: expect.stringContaining(controls.home) }],
+    [timeoutError(), { why: expect.stringContaining('No endpoint'), isTransient: true }],
+    [clientError('AccessDeniedException'), undefined],
   ])('decides whether an ARC routing control error blocks the move (%s)', async (answer, blocker) => {
     fakeAws({ GetRoutingControlState: answer });
     expect(await findPlannedMoveBlocker(promote(app))).toEqual(blocker);
@@ -315,11 +334,11 @@ test.each([
 
 test('a health check that probes a name which no longer exists blocks the move', async () => {
   const traffic = {
-    ...withTarget(withTarget(shop().traffic, 'home', home.target), 'standby', standby.target),
+    ...withTarget(withTarget(getShop().traffic, 'home', home.target), 'standby', standby.target),
     healthCheckId: 'hc',
     record,
   };
-  const app = { ...shop(), traffic };
+  const app = { ...getShop(), traffic };
   const host = 'deleted.elb.example.com';
   const ResourceRecordSets = [
     alias(home.target, { Failover: 'PRIMARY', SetIdentifier: 'a', HealthCheckId: 'hc' }),
@@ -330,6 +349,6 @@ test('a health check that probes a name which no longer exists blocks the move',
     GetHealthCheck: { HealthCheck: { HealthCheckConfig: { FullyQualifiedDomainName: host } } },
   });
   expect(await findPlannedMoveBlocker(promote(app))).toBeUndefined();
-  net.resolve = (_, name) => (name === host ? undefined : ['203.0.113.1']);
+  fakeNetwork.resolve = (_, name) => (name === host ? undefined : ['203.0.113.1']);
   expect(await findPlannedMoveBlocker(promote(app))).toEqual({ why: expect.stringContaining(`hc probes ${host}`) });
 });

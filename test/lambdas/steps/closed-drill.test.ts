@@ -4,15 +4,15 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { healthChecks } from '../../../lambdas/steps/health-checks/step.ts';
 import { smokeTests } from '../../../lambdas/steps/smoke-tests/step.ts';
-import { shop } from '../../core/fixture.ts';
-import { connect, net } from '../web.ts';
+import { getShop } from '../../core/fixture.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
 
 vi.mock('../../../lambdas/steps/health-checks/means.ts', () => ({ checkMeansInDrill: async () => [] }));
 
 const [HOME_IP, STANDBY_IP, CDN_IP] = ['198.51.100.1', '203.0.113.1', '192.0.2.1'];
 const app: ApplicationConfig = {
-  ...shop(),
-  traffic: { ...shop().traffic, record: 'origin.example.com' },
+  ...getShop(),
+  traffic: { ...getShop().traffic, record: 'origin.example.com' },
   drill: {
     smokeTests: [200, 403].map((status) => ({
       kind: 'http',
@@ -29,11 +29,11 @@ const context = { app, operation: { steps: new Map() } } as unknown as StepConte
 let targetState = 'healthy';
 
 beforeEach(() => {
-  connect();
-  net.resolve = (_, name) => [
+  stubNetwork();
+  fakeNetwork.resolve = (_, name) => [
     { 'shop.example.com': CDN_IP, [app.traffic.standby.target]: STANDBY_IP }[name] ?? HOME_IP,
   ];
-  net.ask = ({ host }) => ({ status: host === CDN_IP ? 200 : 403 });
+  fakeNetwork.ask = ({ host }) => ({ status: host === CDN_IP ? 200 : 403 });
   vi.spyOn(ElasticLoadBalancingV2Client.prototype, 'send').mockImplementation(async () => ({
     TargetHealthDescriptions: [{ Target: { Id: '10.0.0.1' }, TargetHealth: { State: targetState } }],
   }));
@@ -60,7 +60,7 @@ test('an HTTP smoke test is `not-measured` when both load balancers reject Muste
 });
 
 test('a smoke test fails if only the standby refuses Muster', async () => {
-  net.ask = ({ host }) => ({ status: host === STANDBY_IP ? 403 : 200 });
+  fakeNetwork.ask = ({ host }) => ({ status: host === STANDBY_IP ? 403 : 200 });
   expect((await smokeTests.observe(context))[0]).toMatchObject({ result: 'fail', says: 'HTTP 403, not 200' });
 });
 

@@ -6,19 +6,28 @@ import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import type { AwsCallFailure } from '../../../lambdas/base/errors.ts';
 import type { Decision, StepChange } from '../../../lambdas/engine/runner/step.ts';
-import { approvedOperation, config, later, planned, shop, termsWith, timed } from '../../core/fixture.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  buildTerms,
+  buildTestConfig,
+  eventAt,
+  getShop,
+  timeAt,
+} from '../../core/fixture.ts';
 
 export const silent: AwsCallFailure = { kind: 'silent', text: 'no answer' };
 export const throttled: AwsCallFailure = { kind: 'throttled', text: 'ThrottlingException: Rate exceeded' };
 
-export const ended = (
+/** Builds the event that ends a step. */
+export const stepDone = (
   step: StepId,
   seconds: number,
   outcome: EventData['step-done']['outcome'] = 'done',
   data?: unknown,
   detail = '',
 ) =>
-  timed(
+  eventAt(
     {
       type: 'step-done',
       by: `step:${step}`,
@@ -27,8 +36,9 @@ export const ended = (
     seconds,
   );
 
-export const acted = (step: StepId, act: Act, seconds: number, change?: Change, noReturn = false) =>
-  timed(
+/** Builds the event that a step records before it changes something in AWS. */
+export const stepActing = (step: StepId, act: Act, seconds: number, change?: Change, noReturn = false) =>
+  eventAt(
     {
       type: 'step-acting',
       by: `step:${step}`,
@@ -37,61 +47,64 @@ export const acted = (step: StepId, act: Act, seconds: number, change?: Change, 
     seconds,
   );
 
-/** What a step has done already, as its next round finds it in the ledger. */
-export const remembered = <A>(step: StepId, decision: Decision<A>, seconds: number, noReturn = false) =>
-  changesOf(decision).map((one) => acted(step, one.act, seconds, one.change, noReturn));
+/** Lists the events that the runner records for a decision's changes, as the step's next poll finds them. */
+export const listActingEvents = <A>(step: StepId, decision: Decision<A>, seconds: number, noReturn = false) =>
+  listChanges(decision).map((one) => stepActing(step, one.act, seconds, one.change, noReturn));
 
-export function changesOf<A>(decision: Decision<A>): readonly StepChange<A>[] {
+/** Lists the changes that a decision asks for. A decision to wait, pause or end has none. */
+export function listChanges<A>(decision: Decision<A>): readonly StepChange<A>[] {
   return decision.do === 'change' ? decision.changes : [];
 }
 
-export const actsIn = <A>(decision: Decision<A>): readonly Act[] => changesOf(decision).map(({ act }) => act);
+/** Lists the acts of a decision's changes. */
+export const listDecidedActs = <A>(decision: Decision<A>): readonly Act[] =>
+  listChanges(decision).map(({ act }) => act);
 
-/** What a decision needs to know, `seconds` after the draft (the step began at second 100). */
-export function contextOf(
+/** Builds the context of a step's `decide`, so many seconds after the draft. The step began at second 100. */
+export function buildStepContext(
   step: StepId,
   seconds: number,
   {
     events = [],
-    app = shop(),
-    from = planned('lost', { app }),
+    app = getShop(),
+    from = buildPlanAndFacts('lost', { app }),
     by = 'ana',
   }: {
     events?: Parameters<typeof approvedOperation>[0];
-    from?: ReturnType<typeof planned>;
-    app?: ReturnType<typeof shop>;
+    from?: ReturnType<typeof buildPlanAndFacts>;
+    app?: ReturnType<typeof getShop>;
     /** Whose request it is. */
     by?: string;
   } = {},
 ) {
-  const asked = approvedOperation(events, from, termsWith(app));
+  const asked = approvedOperation(events, from, buildTerms(app));
   const operation: Operation = { ...asked, request: { ...asked.request, requester: by } };
   return {
-    config: config(),
+    config: buildTestConfig(),
     app: applyPlanToApp(operation.plan, app),
     configuredApp: app,
     operation,
     state: operation.steps.get(step),
-    now_ms: Date.parse(later(seconds)),
+    now_ms: Date.parse(timeAt(seconds)),
     elapsed_s: seconds - 100,
   };
 }
 
 /** People approved a switchover first, and a failover in its place at this second. */
 export function forcedLater(seconds: number) {
-  const { plan, facts } = planned('lost');
+  const { plan, facts } = buildPlanAndFacts('lost');
   const data = {
     round: 2,
     planHash: 'h2',
-    deadline: later(seconds + 900),
+    deadline: timeAt(seconds + 900),
     why: 'it is stuck',
     plan,
     facts,
     nonce: 'n',
   };
   return [
-    timed({ type: 'approval-asked', by: 'step:promote-database', data }, seconds - 30),
-    timed(
+    eventAt({ type: 'approval-asked', by: 'step:promote-database', data }, seconds - 30),
+    eventAt(
       {
         type: 'approval-decided',
         by: 'muster',

@@ -1,23 +1,23 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { type GoalObservation, observeGoal } from '../../../lambdas/steps/goal-state.ts';
-import { HOME_CLUSTER, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
-import { naming } from '../../core/naming.ts';
-import { type Answer, fakeAws, namesOf, no, silence } from '../aws.ts';
-import { connect, net } from '../web.ts';
-import { ended } from './fixture.ts';
-import { looking } from './observe-context.ts';
+import { eventAt, getShop, HOME_CLUSTER, STANDBY_CLUSTER } from '../../core/fixture.ts';
+import { textContaining } from '../../core/text-containing.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listCallNames, timeoutError } from '../aws.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
+import { stepDone } from './fixture.ts';
+import { buildObserveContext } from './observe-context.ts';
 
 const IP = { home: '192.0.2.1', standby: '203.0.113.1' };
 /** Routes the users of both applications there. */
 const led = (where: 'home' | 'standby' | Error): void => {
-  net.resolve = (_, name) => {
+  fakeNetwork.resolve = (_, name) => {
     if (name.endsWith('.example.com')) return where instanceof Error ? where : [IP[where]];
     return [name.includes('-usw2.') ? IP.standby : IP.home];
   };
 };
 beforeEach(() => {
   led('standby');
-  connect();
+  stubNetwork();
 });
 afterEach(() => vi.restoreAllMocks());
 
@@ -30,18 +30,18 @@ describe('the final check of the goal state', () => {
     standby: { name: 'n2', bus: 'default' },
   } as const;
   const app = {
-    ...shop(),
+    ...getShop(),
     listener,
     workers: [worker],
-    traffic: { ...shop().traffic, names: ['www.shop.example.com'] },
+    traffic: { ...getShop().traffic, names: ['www.shop.example.com'] },
   };
   const done = ['promote-database', 'scale-out', 'switch-listener'] as const;
   const everything = [
-    ...done.map((step) => ended(step, 90)),
-    ended('switch-workers', 90, 'done', { stranded: [], idle: [] }),
-    ended('switch-traffic', 90, 'done', { pinned: false }),
+    ...done.map((step) => stepDone(step, 90)),
+    stepDone('switch-workers', 90, 'done', { stranded: [], idle: [] }),
+    stepDone('switch-traffic', 90, 'done', { pinned: false }),
   ];
-  const WELL: Readonly<Record<string, Answer>> = {
+  const WELL: Readonly<Record<string, FakeAwsAnswer>> = {
     DescribeGlobalClusters: {
       GlobalClusters: [
         { Status: 'available', GlobalClusterMembers: [{ DBClusterArn: STANDBY_CLUSTER, IsWriter: true }] },
@@ -60,12 +60,12 @@ describe('the final check of the goal state', () => {
     DescribeTargetHealth: {},
   };
   const look = async (
-    answers: Readonly<Record<string, Answer>> = {},
+    answers: Readonly<Record<string, FakeAwsAnswer>> = {},
     events = everything,
   ): Promise<GoalObservation & { calls: string[] }> => {
     const calls = fakeAws({ ...WELL, ...answers });
-    const seen = await observeGoal(looking('verify', 200, { app, events }).context);
-    return { ...seen, calls: namesOf(calls) };
+    const seen = await observeGoal(buildObserveContext('verify', 200, { app, events }).context);
+    return { ...seen, calls: listCallNames(calls) };
   };
 
   test('finds no regression when every resource is in its target state', async () => {
@@ -76,7 +76,7 @@ describe('the final check of the goal state', () => {
       services: [{ known: true }, { known: true }],
     });
   });
-  test.each<[string, Readonly<Record<string, Answer>>, RegExp]>([
+  test.each<[string, Readonly<Record<string, FakeAwsAnswer>>, RegExp]>([
     [
       'the writer',
       {
@@ -101,23 +101,24 @@ describe('the final check of the goal state', () => {
       /arn:l.*503/,
     ],
     ['a worker', { DescribeRule: { State: 'DISABLED' } }, /nightly.*DISABLED/],
-    ['the flag', { HeadObject: no('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
+    ['the flag', { HeadObject: clientError('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
   ])('reports one regression when %s has reverted', async (_, answers, said) => {
     const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect(regressions).toEqual([expect.stringMatching(said)]);
     expect(unobservedNotes).toEqual([]);
   });
   test('a host name that points home again is reported by name', async () => {
-    const well = net.resolve;
-    net.resolve = (resolver, name, type) => (name === 'www.shop.example.com' ? [IP.home] : well(resolver, name, type));
-    expect((await look()).regressions).toEqual([naming('shop.example.com, www.shop.example.com')]);
+    const well = fakeNetwork.resolve;
+    fakeNetwork.resolve = (resolver, name, type) =>
+      name === 'www.shop.example.com' ? [IP.home] : well(resolver, name, type);
+    expect((await look()).regressions).toEqual([textContaining('shop.example.com, www.shop.example.com')]);
   });
-  test.each<[string, string, Readonly<Record<string, Answer>>]>([
-    ['the writer', 'writer', { DescribeGlobalClusters: silence() }],
-    ['the writer, by its own cluster', 'writer', { DescribeDBClusters: silence() }],
-    ['the listener', 'listener', { DescribeListeners: silence() }],
-    ['a worker', 'nightly', { DescribeRule: silence() }],
-    ['the flag', 'flag', { HeadObject: silence() }],
+  test.each<[string, string, Readonly<Record<string, FakeAwsAnswer>>]>([
+    ['the writer', 'writer', { DescribeGlobalClusters: timeoutError() }],
+    ['the writer, by its own cluster', 'writer', { DescribeDBClusters: timeoutError() }],
+    ['the listener', 'listener', { DescribeListeners: timeoutError() }],
+    ['a worker', 'nightly', { DescribeRule: timeoutError() }],
+    ['the flag', 'flag', { HeadObject: timeoutError() }],
   ])('reports %s as unknown if it cannot be observed', async (_, said, answers) => {
     const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect([regressions, unobservedNotes]).toEqual([[], [expect.stringContaining(said)]]);
@@ -129,7 +130,7 @@ describe('the final check of the goal state', () => {
   });
   test('does not check resources whose steps were skipped or never ran', async () => {
     const skipped = [...done, 'switch-workers', 'switch-traffic'].map((step) =>
-      ended(step as 'scale-out', 90, 'skipped'),
+      stepDone(step as 'scale-out', 90, 'skipped'),
     );
     for (const events of [[], skipped]) {
       expect(await look({}, events)).toEqual({
@@ -143,13 +144,13 @@ describe('the final check of the goal state', () => {
   });
   test('does not check a worker that switch-workers left disabled', async () => {
     const idle = [
-      ended('switch-workers', 90, 'unconfirmed', { stranded: [], idle: [{ worker: 'nightly', why: 'barred' }] }),
+      stepDone('switch-workers', 90, 'unconfirmed', { stranded: [], idle: [{ worker: 'nightly', why: 'barred' }] }),
     ];
     expect(await look({ DescribeRule: { State: 'DISABLED' } }, idle)).toMatchObject({ regressions: [], calls: [] });
   });
   test('accepts a missing S3 flag when the health check is forced unhealthy', async () => {
-    const pinned = [ended('switch-traffic', 90, 'done', { pinned: true })];
-    expect((await look({ HeadObject: no('NotFound') }, pinned)).regressions).toEqual([]);
+    const pinned = [stepDone('switch-traffic', 90, 'done', { pinned: true })];
+    expect((await look({ HeadObject: clientError('NotFound') }, pinned)).regressions).toEqual([]);
   });
   test('looks up scaling activities since scale-out only when capacity is missing', async () => {
     expect((await look()).calls).not.toContain('us-west-2 DescribeScalingActivities');
@@ -162,7 +163,7 @@ describe('the final check of the goal state', () => {
       ],
     });
     const less = { DescribeServices: { services: [{ status: 'ACTIVE', desiredCount: 1, runningCount: 1 }] } };
-    const began = timed(
+    const began = eventAt(
       { type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: 'us-west-2' } },
       80,
     );
@@ -173,7 +174,7 @@ describe('the final check of the goal state', () => {
       (await look({ ...less, DescribeScalingActivities: activity(79) }, [began, ...everything])).scaleInCauses,
     ).toEqual({});
     expect(
-      (await look({ ...less, DescribeScalingActivities: silence() }, [began, ...everything])).scaleInCauses,
+      (await look({ ...less, DescribeScalingActivities: timeoutError() }, [began, ...everything])).scaleInCauses,
     ).toEqual({});
   });
 });

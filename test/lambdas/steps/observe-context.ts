@@ -1,20 +1,28 @@
 import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { StepId } from '../../../core/engine/runner/steps.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
-import { ID, later } from '../../core/fixture.ts';
-import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
-import { contextOf } from './fixture.ts';
+import { OPERATION_ID, timeAt } from '../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
+import { buildStepContext } from './fixture.ts';
 
-/** A step's whole context: with a ledger that holds nothing, and keeps what is written. */
-export function looking(step: StepId, seconds: number, options: Parameters<typeof contextOf>[2] = {}) {
-  const ledger = memoryLedger({ now: () => later(seconds) });
-  const known = contextOf(step, seconds, options);
+/**
+ * Builds the context of a step's `observe` and `perform`. Its ledger begins empty, and `written` lists what the step
+ * adds.
+ */
+export function buildObserveContext(
+  step: StepId,
+  seconds: number,
+  options: Parameters<typeof buildStepContext>[2] = {},
+) {
+  const ledger = createMemoryLedger({ now: () => timeAt(seconds) });
+  const known = buildStepContext(step, seconds, options);
   const context: StepContext = {
     ...known,
     configuredApp: known.app,
     environment: ENVIRONMENT,
     ledger,
   };
-  const written = (): NewEvent[] => (ledger.streams.get(ledger.op(ID)) ?? []).map(({ event }) => event as NewEvent);
+  const written = (): NewEvent[] =>
+    (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).map(({ event }) => event as NewEvent);
   return { context, ledger, written };
 }

@@ -3,56 +3,65 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { formatReplanRefusal, planRepeatedRound } from '../../../lambdas/steps/plan-again.ts';
-import { database, fold, later, members, opening, planned, shop, topology } from '../../core/fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTopology,
+  foldEvents,
+  getShop,
+  listMembers,
+  listRequestEvents,
+  observedDatabase,
+  timeAt,
+} from '../../core/fixture.ts';
 import { homeOf } from '../../core/homes.ts';
-import { naming } from '../../core/naming.ts';
-import { moved, movedAtHome, plannedHome, seenForHome } from '../../core/way-home.ts';
+import { textContaining } from '../../core/text-containing.ts';
+import { buildFailbackPlanAndFacts, buildFailbackTopology, moved, movedAtHome } from '../../core/way-home.ts';
 
 /** The first request, about `from`, expired. Returns what round 2 asks about, given `seen`. */
-function secondRound(from: ReturnType<typeof planned>, seen: Topology) {
-  const operation = fold(opening(from.plan, from.facts));
+function secondRound(from: ReturnType<typeof buildPlanAndFacts>, seen: Topology) {
+  const operation = foldEvents(listRequestEvents(from.plan, from.facts));
   const round = getCurrentRound(operation);
   if (round === undefined) throw new Error('no one was asked');
-  return { ...planRepeatedRound(operation, round, shop(), seen), first: round };
+  return { ...planRepeatedRound(operation, round, getShop(), seen), first: round };
 }
-const AFTER = { at: later(930) };
+const AFTER = { at: timeAt(930) };
 
 describe('the second approval of a failback', () => {
   const again = (seen: Topology) => {
-    const { plan, facts } = plannedHome();
-    const operation = fold(opening(plan, facts));
+    const { plan, facts } = buildFailbackPlanAndFacts();
+    const operation = foldEvents(listRequestEvents(plan, facts));
     const [round] = operation.rounds;
     if (round === undefined) throw new Error('no one was asked');
-    return { ...planRepeatedRound(operation, round, shop(), seen), first: round };
+    return { ...planRepeatedRound(operation, round, getShop(), seen), first: round };
   };
   test('a repeated failback request keeps its plan when nothing has changed', () => {
-    const same = again(seenForHome(AFTER));
+    const same = again(buildFailbackTopology(AFTER));
     expect(same.planHash).toBe(same.first.planHash);
   });
   test('a repeated failback request reports that home has left the global cluster', () => {
-    const [, standby] = members('standby');
+    const [, standby] = listMembers('standby');
     const alone = { members: standby === undefined ? [] : [standby] };
     const gone = again(
-      seenForHome({ ...AFTER, database: known(moved(alone)), homeDatabase: known(movedAtHome(alone)) }),
+      buildFailbackTopology({ ...AFTER, database: known(moved(alone)), homeDatabase: known(movedAtHome(alone)) }),
     );
-    expect(gone.observationText).toEqual(naming('shop-usw2', 'shop-use1'));
+    expect(gone.observationText).toEqual(textContaining('shop-usw2', 'shop-use1'));
   });
 });
 
 describe('a repeated approval request', () => {
   test('a repeated request keeps its plan while home is still lost', () => {
-    const lost = planned('lost');
+    const lost = buildPlanAndFacts('lost');
     // Home is still silent, so there is no new data point.
     const again = secondRound(
       lost,
-      topology('lost', { ...AFTER, database: known(database({ lag: unknown('none') })) }),
+      buildTopology('lost', { ...AFTER, database: known(observedDatabase({ lag: unknown('none') })) }),
     );
     expect(again.planHash).toBe(again.first.planHash);
     expect(again.facts).toBe(again.first.facts);
   });
 
   test('a repeated request proposes a switchover when home has recovered', () => {
-    const again = secondRound(planned('lost'), topology('healthy', AFTER));
+    const again = secondRound(buildPlanAndFacts('lost'), buildTopology('healthy', AFTER));
     expect(again.planHash).not.toBe(again.first.planHash);
     expect(again.plan.database.method).toBe('switchover');
     expect(again.facts.verdict).toBe('healthy');
@@ -60,27 +69,30 @@ describe('a repeated approval request', () => {
   });
 
   test('a repeated request proposes a failover when home has since been lost', () => {
-    const again = secondRound(planned('healthy'), topology('lost', AFTER));
+    const again = secondRound(buildPlanAndFacts('healthy'), buildTopology('lost', AFTER));
     expect(again.plan.database.method).toBe('failover');
   });
 
   test('a repeated request proposes a failover when only home’s database is lost', () => {
     const home = (parts: Parameters<typeof homeOf>[0], at: string) => ({ home: homeOf(parts, at) });
-    const first = planned('impaired', { topology: home({ frontDoor: 'impaired' }, later(0)) });
+    const first = buildPlanAndFacts('impaired', { topology: home({ frontDoor: 'impaired' }, timeAt(0)) });
     expect(first.plan.database.method).toBe('switchover');
-    const dead = topology('impaired', { ...AFTER, ...home({ frontDoor: 'impaired', database: 'lost' }, AFTER.at) });
+    const dead = buildTopology('impaired', {
+      ...AFTER,
+      ...home({ frontDoor: 'impaired', database: 'lost' }, AFTER.at),
+    });
     const again = secondRound(first, dead);
     expect(again.plan.database.method).toBe('failover');
   });
 
   test('a repeated request keeps the manually chosen method and updates the data loss', () => {
-    const chosen = planned('healthy', { choice: 'failover' });
-    const seen = topology('healthy', {
+    const chosen = buildPlanAndFacts('healthy', { choice: 'failover' });
+    const seen = buildTopology('healthy', {
       ...AFTER,
-      database: known(database({ lag: known({ lag_ms: 500_000, age_s: 10 }) })),
+      database: known(observedDatabase({ lag: known({ lag_ms: 500_000, age_s: 10 }) })),
     });
-    const operation = fold(
-      opening(chosen.plan, chosen.facts).map((one) =>
+    const operation = foldEvents(
+      listRequestEvents(chosen.plan, chosen.facts).map((one) =>
         one.event.type === 'operation-drafted'
           ? {
               ...one,
@@ -97,19 +109,19 @@ describe('a repeated approval request', () => {
     );
     const round = getCurrentRound(operation);
     if (round === undefined) throw new Error('no one was asked');
-    const again = planRepeatedRound(operation, round, shop(), seen);
+    const again = planRepeatedRound(operation, round, getShop(), seen);
     expect(again.plan.database.method).toBe('failover');
     expect(again.plan.maxLoss_s).toBeGreaterThan(500);
   });
 
   test('a repeated request keeps its plan and explains why when replanning fails', () => {
-    const there = topology('lost', {
+    const there = buildTopology('lost', {
       ...AFTER,
-      database: known(database({ members: members('standby') })),
+      database: known(observedDatabase({ members: listMembers('standby') })),
       traffic: known({ answer: 'standby', addresses: [] }),
       accessError: 'AccessDenied',
     });
-    const again = secondRound(planned('lost'), there);
+    const again = secondRound(buildPlanAndFacts('lost'), there);
     expect(again.planHash).toBe(again.first.planHash);
     expect(again.observationText).toContain('AccessDenied');
     expect(again.facts.refusedInRound).toBe(2);
@@ -120,14 +132,14 @@ test('advice to make a new request says to abort the current operation first', (
   const format = (next: string) =>
     formatReplanRefusal(
       { code: 'patch-first', sentence: 'Refused.', next },
-      { plan: planned('lost').plan, noReturn: undefined },
+      { plan: buildPlanAndFacts('lost').plan, noReturn: undefined },
     );
   expect(format('Type `/dr promote shop` again.')).toMatch(/Abort this operation before you request another\.$/);
   expect(format('Type `/dr status shop`.')).not.toContain('Abort');
 });
 
 test('past the point of no return, a failed replan begins with the opposite move and advises no abort', () => {
-  const move = { plan: planned('lost').plan, noReturn: {} } as Parameters<typeof formatReplanRefusal>[1];
+  const move = { plan: buildPlanAndFacts('lost').plan, noReturn: {} } as Parameters<typeof formatReplanRefusal>[1];
   const format = (next: string) => formatReplanRefusal({ code: 'patch-first', sentence: 'Refused.', next }, move);
   expect(format('Type `/dr failback shop`.')).toMatch(/^[^.]*`\/dr failback shop`(?!.*Abort)/);
   expect(format('Type `/dr promote shop` again.')).not.toMatch(/Abort|failback/);

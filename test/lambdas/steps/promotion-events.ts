@@ -2,54 +2,57 @@ import type { Act } from '../../../core/aws/acts.ts';
 import type { Note } from '../../../core/engine/runner/notes.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
-import { approvedOperation, config, later, shop, termsWith, timed } from '../../core/fixture.ts';
-import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
-import { acted } from './fixture.ts';
-import type { Events, lost } from './promotion.ts';
+import { approvedOperation, buildTerms, buildTestConfig, eventAt, getShop, timeAt } from '../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
+import { stepActing } from './fixture.ts';
+import type { Events, FORCED_PROMOTE } from './promotion.ts';
 
-export type Planned = typeof lost;
+export type Planned = typeof FORCED_PROMOTE;
+/** The events that follow the operation's approval. */
 export type History = NonNullable<Events>;
-const CONFIG = config();
-export const SHOP = shop(CONFIG);
+const CONFIG = buildTestConfig();
+export const SHOP = getShop(CONFIG);
 const [step, by] = ['promote-database', 'step:promote-database'] as const;
 
-/** The whole context of `promote-database`, which began at second 100. */
-export function createContext(from: Planned, events: History, seconds: number, app = SHOP): StepContext {
-  const operation = approvedOperation(events, from, termsWith(app));
+/** Builds the whole context of `promote-database`, which began at second 100. */
+export function buildPromotionContext(from: Planned, events: History, seconds: number, app = SHOP): StepContext {
+  const operation = approvedOperation(events, from, buildTerms(app));
   return {
     config: CONFIG,
     app: applyPlanToApp(operation.plan, app),
     configuredApp: app,
     operation,
     state: operation.steps.get(step),
-    now_ms: Date.parse(later(seconds)),
+    now_ms: Date.parse(timeAt(seconds)),
     elapsed_s: seconds - 100,
     environment: ENVIRONMENT,
-    ledger: memoryLedger({ now: () => later(seconds) }),
+    ledger: createMemoryLedger({ now: () => timeAt(seconds) }),
   };
 }
 
-export const called = (act: Act, seconds: number) => acted(step, act, seconds, undefined, true);
-export const noted = (note: Note, seconds: number) => timed({ type: 'step-noted', by, data: { step, note } }, seconds);
+/** Builds the event that precedes a call that moves the writer. */
+export const databaseCalledAt = (act: Act, seconds: number) => stepActing(step, act, seconds, undefined, true);
+export const noted = (note: Note, seconds: number) =>
+  eventAt({ type: 'step-noted', by, data: { step, note } }, seconds);
 /** A refusal that may pass. */
 export const refused = (act: Act, seconds: number) =>
-  timed(
+  eventAt(
     { type: 'step-noted', by, data: { step, note: { kind: 'failover-waits-for-switchover' }, refused: act } },
     seconds,
   );
 export const givenUp = (act: Act, seconds: number) =>
-  timed({ type: 'step-cancelled', by, data: { step, act, why: 'AWS gave it up' } }, seconds);
+  eventAt({ type: 'step-cancelled', by, data: { step, act, why: 'AWS gave it up' } }, seconds);
 
 export function asked(plan: Planned['plan'], seconds: number, more: { isRenewal?: true; lostRegion?: string } = {}) {
-  const data = { round: 2, planHash: 'h2', deadline: later(seconds + 900), why: 'stuck', nonce: 'n', plan, ...more };
-  return timed({ type: 'approval-asked', by, data }, seconds);
+  const data = { round: 2, planHash: 'h2', deadline: timeAt(seconds + 900), why: 'stuck', nonce: 'n', plan, ...more };
+  return eventAt({ type: 'approval-asked', by, data }, seconds);
 }
 export const decided = (decision: 'approved' | 'declined' | 'not-needed', seconds: number) =>
-  timed(
+  eventAt(
     { type: 'approval-decided', by: 'muster', data: { round: 2, decision, by: ['bo'], votes: { seq: 0, mac: '' } } },
     seconds,
   );
 export const lifted = (seconds: number) =>
-  timed({ type: 'fence-lifted', by: 'muster', data: { cause: 'home-writes', why: '', restores: true } }, seconds);
+  eventAt({ type: 'fence-lifted', by: 'muster', data: { cause: 'home-writes', why: '', restores: true } }, seconds);
 export const homeAnswered = (seconds: number) =>
-  timed({ type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } }, seconds);
+  eventAt({ type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } }, seconds);

@@ -11,15 +11,15 @@ import { computeCapacityShare, decideScaleTest } from '../../../lambdas/steps/sc
 import { evaluateSmokeTest } from '../../../lambdas/steps/smoke-tests/step.ts';
 import { decideTestRecord, isTestRecordPropagated } from '../../../lambdas/steps/test-record/step.ts';
 import { wellCopied } from '../../core/data/buckets.ts';
-import { STANDBY, service, shop, topology } from '../../core/fixture.ts';
-import { actsIn, contextOf, remembered } from './fixture.ts';
+import { buildTopology, getShop, observedService, STANDBY } from '../../core/fixture.ts';
+import { buildStepContext, listActingEvents, listDecidedActs } from './fixture.ts';
 
 const NAME = 'standby-test.example.com';
 const drill: DrillConfig = { record: NAME, smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
-const app = { ...shop(), drill };
-const planned = planDrill('shop', app, topology('healthy'));
+const app = { ...getShop(), drill };
+const planned = planDrill('shop', app, buildTopology('healthy'));
 if (!planned.ok) throw new Error(planned.failure.sentence);
-const context = (seconds: number) => contextOf('test-record', seconds, { from: planned.value, app });
+const context = (seconds: number) => buildStepContext('test-record', seconds, { from: planned.value, app });
 const results = (checks: readonly DrillStepCheck[]): readonly DrillStepCheck['result'][] =>
   checks.map(({ result }) => result);
 const checksIn = (decision: Decision<unknown, { readonly checks: readonly DrillStepCheck[] }>) =>
@@ -156,12 +156,16 @@ test.each([
 
 describe('a drill’s scale-up', () => {
   const seen = (web: number, orders: number) => [
-    known(service({ desired: web, running: web, healthy: web, min: web, max: 24 })),
-    known(service({ name: 'orders', desired: orders, running: orders, healthy: undefined, min: orders, max: 12 })),
+    known(observedService({ desired: web, running: web, healthy: web, min: web, max: 24 })),
+    known(
+      observedService({ name: 'orders', desired: orders, running: orders, healthy: undefined, min: orders, max: 12 }),
+    ),
   ];
   const begin = (list: ReturnType<typeof seen>) => decideScaleTest(list, { app, elapsed_s: 1, state: undefined });
   const decide = (list: ReturnType<typeof seen>, elapsed_s: number) => {
-    const { state } = contextOf('scale-test', 200, { events: remembered('scale-test', begin(seen(1, 0)), 101) });
+    const { state } = buildStepContext('scale-test', 200, {
+      events: listActingEvents('scale-test', begin(seen(1, 0)), 101),
+    });
     return checksIn(decideScaleTest(list, { app, elapsed_s, state }));
   };
 
@@ -177,13 +181,18 @@ describe('a drill’s scale-up', () => {
   });
 
   test('a drill counts from the running tasks, and leaves a service at `active.max` alone', () => {
-    expect(actsIn(begin(seen(9, 12)))).toMatchObject([{ service: { name: 'web' }, capacity: { desired: 10 } }]);
+    expect(listDecidedActs(begin(seen(9, 12)))).toMatchObject([
+      { service: { name: 'web' }, capacity: { desired: 10 } },
+    ]);
     expect(checksIn(begin(seen(24, 12)))).toEqual(['warn', 'warn']);
   });
 
   test('a drill raises each count once, and fails when its tasks do not start in time', () => {
     expect(decide(seen(3, 2), 40)).toEqual(['pass', 'pass']);
-    const short = [known(service({ desired: 3, running: 1, healthy: 1, min: 3, max: 24 })), ...seen(3, 2).slice(1)];
+    const short = [
+      known(observedService({ desired: 3, running: 1, healthy: 1, min: 3, max: 24 })),
+      ...seen(3, 2).slice(1),
+    ];
     expect(decide(short, 40)).toBe('wait');
     expect(decide(short, 601)).toEqual(['fail', 'pass']);
   });

@@ -4,12 +4,12 @@ import type { NameSwitch } from '../../../core/drivers/route53-name.ts';
 import { findDialsBeforePromote } from '../../../core/engine/rotation.ts';
 import { type DesiredSetting, planHomeRestore, planRollback } from '../../../core/engine/undo.ts';
 import { applySettings } from '../../../lambdas/steps/rollback.ts';
-import { END, resource } from '../../core/acts.ts';
+import { END_OPERATION, parseResource } from '../../core/acts.ts';
 import { HOME, STANDBY } from '../../core/fixture.ts';
-import { AT_HOME, placed, withWorkers } from '../../core/placed.ts';
-import { type Answer, fakeAws, inputsOf } from '../aws.ts';
-import { operationWith } from '../reconciler/operations.ts';
-import { acted } from './fixture.ts';
+import { AT_HOME, buildWorkloadPlacement, withWorkers } from '../../core/placed.ts';
+import { type FakeAwsAnswer, fakeAws, listInputs } from '../aws.ts';
+import { buildOperation } from '../reconciler/operations.ts';
+import { stepActing } from './fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -17,7 +17,7 @@ type Counts = readonly [min: number, desired: number, max: number];
 
 const app = withWorkers();
 const changeOf = (words: string, region: string, more: Partial<Change> = {}): Change => ({
-  resource: resource(words),
+  resource: parseResource(words),
   region,
   before: '',
   after: '',
@@ -25,9 +25,9 @@ const changeOf = (words: string, region: string, more: Partial<Change> = {}): Ch
 });
 
 /** Restores the settings while home's `web` is stopped. */
-async function restore(settings: readonly DesiredSetting[], answers: Readonly<Record<string, Answer>>) {
+async function restore(settings: readonly DesiredSetting[], answers: Readonly<Record<string, FakeAwsAnswer>>) {
   const calls = fakeAws(answers);
-  const observe = async () => placed({ ...AT_HOME, home: { web: 0 } });
+  const observe = async () => buildWorkloadPlacement({ ...AT_HOME, home: { web: 0 } });
   const guard = {
     observePlacement: observe,
     waitAndObserve: observe,
@@ -39,10 +39,10 @@ async function restore(settings: readonly DesiredSetting[], answers: Readonly<Re
 
 /** Returns a promote whose fence found these counts, one stop after the other. */
 const fence = (service: string, ...found: readonly Counts[]) =>
-  operationWith(
+  buildOperation(
     found.map(([min, desired, max], index) => {
       const values = { before: { min, desired, max }, after: { min: 0, desired: 0, max } };
-      return acted('fence', END, 70 + index, changeOf(`ecs ${service}`, HOME, values));
+      return stepActing('fence', END_OPERATION, 70 + index, changeOf(`ecs ${service}`, HOME, values));
     }),
   );
 
@@ -71,9 +71,12 @@ describe.each<[string, typeof planRollback]>([
     const stops = [
       { min: 2, desired: 6, max: 9, suspended: ['ScheduledScalingSuspended'] },
       { min: 5, desired: 5, max: 40, suspended: [] },
-    ].map((before, index) => acted('fence', END, 70 + index, changeOf('ecs web', HOME, { before })));
-    const { calls } = await restore(plan(operationWith(stops), app), { RegisterScalableTarget: {}, UpdateService: {} });
-    expect(inputsOf(calls, 'RegisterScalableTarget')).toMatchObject([
+    ].map((before, index) => stepActing('fence', END_OPERATION, 70 + index, changeOf('ecs web', HOME, { before })));
+    const { calls } = await restore(plan(buildOperation(stops), app), {
+      RegisterScalableTarget: {},
+      UpdateService: {},
+    });
+    expect(listInputs(calls, 'RegisterScalableTarget')).toMatchObject([
       {
         MinCapacity: 2,
         MaxCapacity: 9,
@@ -89,12 +92,12 @@ describe.each<[string, typeof planRollback]>([
 test('the standby’s listener gets the action that the promote found, and keeps a sign-in that people added', async () => {
   const listenerAction = { Type: 'redirect', RedirectConfig: { Host: 'status.example.com' } };
   const signIn = { Type: 'authenticate-cognito', Order: 1 };
-  const promote = operationWith([
-    acted('switch-listener', END, 70, changeOf('listener l', STANDBY, { listenerAction })),
+  const promote = buildOperation([
+    stepActing('switch-listener', END_OPERATION, 70, changeOf('listener l', STANDBY, { listenerAction })),
   ]);
   const DescribeListeners = { Listeners: [{ DefaultActions: [signIn, { Type: 'fixed-response', Order: 2 }] }] };
   const { calls } = await restore(planRollback(promote, app), { DescribeListeners, ModifyListener: {} });
-  expect(inputsOf(calls, 'ModifyListener')).toMatchObject([{ DefaultActions: [signIn, listenerAction] }]);
+  expect(listInputs(calls, 'ModifyListener')).toMatchObject([{ DefaultActions: [signIn, listenerAction] }]);
 });
 
 test.each([
@@ -116,7 +119,7 @@ test.each([
     },
     ChangeResourceRecordSets: {},
   });
-  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject(
+  expect(listInputs(calls, 'ChangeResourceRecordSets')).toMatchObject(
     written.map((ResourceRecordSet) => ({ ChangeBatch: { Changes: [{ ResourceRecordSet }] } })),
   );
   expect(left).toHaveLength(1 - written.length);
@@ -148,7 +151,9 @@ test('a switch of the team is set back even if people have since pointed it else
 });
 
 test('a drill’s test record stays if people have pointed it elsewhere', async () => {
-  const drill = operationWith([acted('test-record', END, 70, changeOf('test-record drill.example', STANDBY))]);
+  const drill = buildOperation([
+    stepActing('test-record', END_OPERATION, 70, changeOf('test-record drill.example', STANDBY)),
+  ]);
   const ResourceRecordSets = [{ Name: 'drill.example.', Type: 'A', AliasTarget: { DNSName: 'theirs.example' } }];
   const { calls } = await restore(planRollback(drill, app), { ListResourceRecordSets: { ResourceRecordSets } });
   expect(calls).toMatchObject([{ name: 'ListResourceRecordSets' }]);
@@ -159,8 +164,8 @@ test.each([
   [10, true],
 ])('home’s traffic dial of %i from before the promote is kept for the failback: %s', (home_percent, isKept) => {
   const dialsBefore = { [HOME]: home_percent, [STANDBY]: 50 };
-  const promote = operationWith([
-    acted('switch-traffic', END, 70, changeOf('switch traffic', 'global', { dialsBefore })),
+  const promote = buildOperation([
+    stepActing('switch-traffic', END_OPERATION, 70, changeOf('switch traffic', 'global', { dialsBefore })),
   ]);
   expect(findDialsBeforePromote(promote)).toEqual(isKept ? dialsBefore : undefined);
 });

@@ -5,17 +5,17 @@ import { type DesiredSetting, findRestoreTarget } from '../../../core/engine/und
 import type { GuardedChange, GuardRefusal } from '../../../core/steps/guard.ts';
 import type { Guard } from '../../../lambdas/steps/guard.ts';
 import { applySettings, type DeleteInstance } from '../../../lambdas/steps/rollback.ts';
-import { resource } from '../../core/acts.ts';
+import { parseResource } from '../../core/acts.ts';
 import { HOME, STANDBY } from '../../core/fixture.ts';
-import { AT_HOME, placed, type Where, withWorkers } from '../../core/placed.ts';
-import { type Answer, fakeAws, inputsOf, inTurn, namesOf, no } from '../aws.ts';
+import { AT_HOME, buildWorkloadPlacement, type WorkloadScene, withWorkers } from '../../core/placed.ts';
+import { answerInTurn, clientError, type FakeAwsAnswer, fakeAws, listCallNames, listInputs } from '../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const app = withWorkers();
 const REFUSAL = { code: 'users-there', says: 'users are there' };
 const changeOf = (words: string, region: string, before: unknown = 'old', after: unknown = 'new'): Change => ({
-  resource: resource(words),
+  resource: parseResource(words),
   region,
   before,
   after,
@@ -41,16 +41,16 @@ const users: DesiredSetting = {
 };
 
 interface Stage {
-  readonly where?: Where;
+  readonly where?: WorkloadScene;
   readonly refusal?: GuardRefusal;
-  readonly answers?: Readonly<Record<string, Answer>>;
+  readonly answers?: Readonly<Record<string, FakeAwsAnswer>>;
   readonly deleteInstance?: DeleteInstance;
 }
 
 async function apply(settings: readonly DesiredSetting[], { where = AT_HOME, refusal, ...stage }: Stage = {}) {
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {}, ...stage.answers });
   const asked: GuardedChange[] = [];
-  const observePlacement = async () => placed(where);
+  const observePlacement = async () => buildWorkloadPlacement(where);
   const check: Guard['check'] = async (change) => {
     asked.push(change);
     return refusal;
@@ -107,11 +107,13 @@ describe('the rollback of a service', () => {
   );
   test('a rollback creates no scalable target for a service that had none', async () => {
     const { calls } = await apply([settingOf('active', changeOf('ecs web', HOME, { desired: 6 }))]);
-    expect(namesOf(calls)).toEqual([`${HOME} UpdateService`]);
+    expect(listCallNames(calls)).toEqual([`${HOME} UpdateService`]);
   });
   test('a rollback continues with the next service when AWS refuses one', async () => {
     const settings = [service('web', 'idle', STANDBY, 1, 6), service('web', 'active', HOME, 6, 0)];
-    expect(await apply(settings, { answers: { UpdateService: inTurn(no('AccessDenied'), {}) } })).toMatchObject({
+    expect(
+      await apply(settings, { answers: { UpdateService: answerInTurn(clientError('AccessDenied'), {}) } }),
+    ).toMatchObject({
       left: [{ region: STANDBY, value: { desired: 1 }, why: { code: 'AccessDenied' } }],
       done: [{ region: HOME, value: { desired: 6 } }],
     });
@@ -160,11 +162,11 @@ test.each([
 
 test('a rollback deletes a drill’s test DNS record without consulting the guard', async () => {
   const set = { Name: 'drill.example.', Type: 'A', AliasTarget: { DNSName: app.traffic.standby.target } };
-  const ListResourceRecordSets = inTurn({ ResourceRecordSets: [set] }, { ResourceRecordSets: [] });
+  const ListResourceRecordSets = answerInTurn({ ResourceRecordSets: [set] }, { ResourceRecordSets: [] });
   const answers = { ListResourceRecordSets, ChangeResourceRecordSets: {} };
   const { calls, asked, left } = await apply([record], { answers, refusal: REFUSAL });
   expect([asked, left]).toEqual([[], []]);
-  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject([
+  expect(listInputs(calls, 'ChangeResourceRecordSets')).toMatchObject([
     { ChangeBatch: { Changes: [{ Action: 'DELETE', ResourceRecordSet: set }] } },
   ]);
 });
@@ -179,7 +181,7 @@ describe('an added instance', () => {
   test.each<[string, Stage]>([
     ['deferred', {}],
     ['busy', { deleteInstance: async () => ({ code: 'busy', says: '' }) }],
-    ['AccessDenied', { deleteInstance: () => Promise.reject(no('AccessDenied')) }],
+    ['AccessDenied', { deleteInstance: () => Promise.reject(clientError('AccessDenied')) }],
   ])('a rollback reports an added database instance that it could not delete (%s)', async (code, stage) => {
     expect(await apply([instance], stage)).toMatchObject({ done: [], left: [{ why: { code } }] });
   });

@@ -5,66 +5,67 @@ import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts'
 import { report } from '../../../lambdas/steps/report/step.ts';
 import { loadStaleHomeHistory } from '../../../lambdas/steps/stale-home.ts';
 import { FAILOVER } from '../../core/acts.ts';
-import { config, HOME, later, opening, STANDBY, type timed } from '../../core/fixture.ts';
+import { buildTestConfig, type eventAt, HOME, listRequestEvents, STANDBY, timeAt } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
-import { observer } from '../place.ts';
-import { approvedBy, end, lost } from '../reconciler/operations.ts';
-import { connect, net } from '../web.ts';
-import { acted, ended } from './fixture.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
+import { approvedAt, FORCED_PROMOTE, operationEnded } from '../reconciler/operations.ts';
+import { observer } from '../stub-placement.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
+import { stepActing, stepDone } from './fixture.ts';
 import { planFailback } from './stale-fixture.ts';
 
 beforeEach(() => {
-  net.resolve = () => new Error('no resolver answers');
-  connect();
+  fakeNetwork.resolve = () => new Error('no resolver answers');
+  stubNetwork();
   fakeAws({});
 });
 afterEach(() => vi.restoreAllMocks());
 
 interface RecordedOperation {
   readonly plan: Plan;
-  readonly events: readonly ReturnType<typeof timed>[];
+  readonly events: readonly ReturnType<typeof eventAt>[];
 }
 
-const FAILBACK: Plan = { ...lost.plan, kind: 'failback', from: STANDBY, to: HOME, forced: false };
-const COPIED_UNTIL = later(-5);
-const SNAPSHOT = { snapshot: 'muster-stale-1', at: later(70), since: COPIED_UNTIL, shape: null };
+const FAILBACK: Plan = { ...FORCED_PROMOTE.plan, kind: 'failback', from: STANDBY, to: HOME, forced: false };
+const COPIED_UNTIL = timeAt(-5);
+const SNAPSHOT = { snapshot: 'muster-stale-1', at: timeAt(70), since: COPIED_UNTIL, shape: null };
 
 const toMove = (plan: Plan, by: string | null, copiedUntil: string | null): RecordedOperation => ({
   plan,
   events: [
-    ...approvedBy(60),
-    ended('promote-database', 80, 'done', { by, copiedUntil, why: '' }),
-    end('succeeded', 99),
+    ...approvedAt(60),
+    stepDone('promote-database', 80, 'done', { by, copiedUntil, why: '' }),
+    operationEnded('succeeded', 99),
   ],
 });
-const detached = toMove(lost.plan, 'detach', COPIED_UNTIL);
-const adopted = toMove(lost.plan, null, null);
+const detached = toMove(FORCED_PROMOTE.plan, 'detach', COPIED_UNTIL);
+const adopted = toMove(FORCED_PROMOTE.plan, null, null);
 const returned = toMove(FAILBACK, 'switchover', null);
-const declined: RecordedOperation = { plan: lost.plan, events: [end('declined', 50)] };
+const declined: RecordedOperation = { plan: FORCED_PROMOTE.plan, events: [operationEnded('declined', 50)] };
 const manyDeclined: readonly RecordedOperation[] = Array.from({ length: 12 }, () => declined);
 const snapshotted: RecordedOperation = {
   plan: FAILBACK,
-  events: [...approvedBy(60), ended('snapshot-stale', 70, 'done', SNAPSHOT), end('failed', 99)],
+  events: [...approvedAt(60), stepDone('snapshot-stale', 70, 'done', SNAPSHOT), operationEnded('failed', 99)],
 };
 const keptNothing: RecordedOperation = {
   plan: FAILBACK,
   events: [
-    ...approvedBy(60),
-    ended('snapshot-stale', 70, 'not-needed', { ...SNAPSHOT, snapshot: null }),
-    end('failed', 99),
+    ...approvedAt(60),
+    stepDone('snapshot-stale', 70, 'not-needed', { ...SNAPSHOT, snapshot: null }),
+    operationEnded('failed', 99),
   ],
 };
 
 /** Records these operations, oldest first, and then a failback that is verified. */
 function recordBeforeFailback(earlier: readonly RecordedOperation[]): { deps: StepDependencies; id: string } {
-  const ledger = memoryLedger({ now: () => later(100) });
-  const failback = { plan: FAILBACK, events: [...approvedBy(60), ended('verify', 90)] };
+  const ledger = createMemoryLedger({ now: () => timeAt(100) });
+  const failback = { plan: FAILBACK, events: [...approvedAt(60), stepDone('verify', 90)] };
   let id = '';
   for (const [index, { plan, events }] of [...earlier, failback].entries()) {
     id = `${plan.kind}-shop-20261120-2314-${String(index).padStart(4, '0')}`;
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } });
-    for (const { event } of [...opening(plan, lost.facts), ...events]) ledger.put(ledger.op(id), event);
+    for (const { event } of [...listRequestEvents(plan, FORCED_PROMOTE.facts), ...events])
+      ledger.put(ledger.op(id), event);
     if (events.some(({ event }) => event.type === 'step-done' && event.data.step === 'promote-database'))
       ledger.put(ledger.abort(id), {
         type: 'no-return',
@@ -72,9 +73,16 @@ function recordBeforeFailback(earlier: readonly RecordedOperation[]): { deps: St
         data: { step: 'promote-database', act: FAILOVER, how: 'called' },
       });
   }
-  const now_ms = (): number => Date.parse(later(100));
+  const now_ms = (): number => Date.parse(timeAt(100));
   return {
-    deps: { config: config(), environment: ENVIRONMENT, ledger, observer, getNow_ms: now_ms, createNonce: () => 'n' },
+    deps: {
+      config: buildTestConfig(),
+      environment: ENVIRONMENT,
+      ledger,
+      observer,
+      getNow_ms: now_ms,
+      createNonce: () => 'n',
+    },
     id,
   };
 }
@@ -92,7 +100,7 @@ describe('the history of a stale home', () => {
     ['passes over a failback that kept nothing', [detached, snapshotted, keptNothing], COPIED_UNTIL, SNAPSHOT],
     [
       'ignores the replication time of a failback',
-      [detached, toMove(FAILBACK, 'switchover', later(50))],
+      [detached, toMove(FAILBACK, 'switchover', timeAt(50))],
       null,
       undefined,
     ],
@@ -104,13 +112,13 @@ describe('the history of a stale home', () => {
   });
 
   const shape = { cluster: { DeletionProtection: true }, instances: [], left: [] };
-  const abortedAfter = (act: Parameters<typeof acted>[1], plan = FAILBACK): RecordedOperation => ({
+  const abortedAfter = (act: Parameters<typeof stepActing>[1], plan = FAILBACK): RecordedOperation => ({
     plan,
     events: [
-      ...approvedBy(60),
-      ended('snapshot-stale', 70, 'done', { ...SNAPSHOT, shape }),
-      acted('delete-stale', act, 80),
-      end('aborted', 99),
+      ...approvedAt(60),
+      stepDone('snapshot-stale', 70, 'done', { ...SNAPSHOT, shape }),
+      stepActing('delete-stale', act, 80),
+      operationEnded('aborted', 99),
     ],
   });
   const unprotect = { kind: 'unprotect-cluster', cluster: 'shop-use1' } as const;

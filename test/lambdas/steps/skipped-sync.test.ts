@@ -8,11 +8,11 @@ import { planAgain } from '../../../lambdas/steps/plan-again.ts';
 import { findSecondApprovalReason } from '../../../lambdas/steps/preflight/step.ts';
 import { computeLargestLoss } from '../../../lambdas/steps/report/loss.ts';
 import { at } from '../../core/data/tables.ts';
-import { approvedOperation, shop, termsWith } from '../../core/fixture.ts';
-import { plannedHome, seenForHome } from '../../core/way-home.ts';
-import { ended } from './fixture.ts';
+import { approvedOperation, buildTerms, getShop } from '../../core/fixture.ts';
+import { buildFailbackPlanAndFacts, buildFailbackTopology } from '../../core/way-home.ts';
+import { stepDone } from './fixture.ts';
 
-const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' } as const] };
+const app = { ...getShop(), data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' } as const] };
 /** A new rule has nothing to copy, whatever was written before it. */
 const bucket = known({
   kind: 's3-bucket',
@@ -30,15 +30,23 @@ const bucket = known({
   failedCopies: known({ count: 0, hasRecopyJob: false }),
   metrics: known([{ rule: 'all', latency_s: [at(0)], pendingObjects: [at(0), at(0, 120)] }]),
 } as unknown as StoreObserved);
-const first = plannedHome({ homeStores: [bucket] }, app);
-const failback = (...events: Parameters<typeof ended>[]) =>
-  approvedOperation([...events.map((event) => ended(...event)), ended('lift-fence', 200)], first, termsWith(app));
+const first = buildFailbackPlanAndFacts({ homeStores: [bucket] }, app);
+const failback = (...events: Parameters<typeof stepDone>[]) =>
+  approvedOperation(
+    [...events.map((event) => stepDone(...event)), stepDone('lift-fence', 200)],
+    first,
+    buildTerms(app),
+  );
 
 test.each([
   ['done', 'none'],
   ['skipped', 'not-measured'],
 ] as const)('when await-sync was %s, replanning reports the bucket’s loss as `%s`', (outcome, loss) => {
-  const replanned = planAgain(failback(['await-sync', 90, outcome]), app, seenForHome({ homeStores: [bucket] }));
+  const replanned = planAgain(
+    failback(['await-sync', 90, outcome]),
+    app,
+    buildFailbackTopology({ homeStores: [bucket] }),
+  );
   expect(replanned).toMatchObject({ value: { plan: first.plan, facts: { data: [{ loss }] } } });
 });
 

@@ -6,16 +6,16 @@ import type { Plan } from '../../../core/plan/plan.ts';
 import type { ClusterDetails } from '../../../lambdas/data/database-client.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import * as core from '../../core/fixture.ts';
-import { type Answer, type Call, fakeAws } from '../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
-import { lost } from '../reconciler/operations.ts';
-import { acted, ended } from './fixture.ts';
+import { type FakeAwsAnswer, type FakeAwsCall, fakeAws } from '../aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
+import { FORCED_PROMOTE } from '../reconciler/operations.ts';
+import { stepActing, stepDone } from './fixture.ts';
 
-const { HOME, HOME_CLUSTER, ID, STANDBY, STANDBY_CLUSTER, later, timed } = core;
+const { HOME, HOME_CLUSTER, OPERATION_ID: ID, STANDBY, STANDBY_CLUSTER, timeAt: later, eventAt: timed } = core;
 export type Timed = ReturnType<typeof timed>;
 
-const config = core.config();
-const app = core.shop(config);
+const config = core.buildTestConfig();
+const app = core.getShop(config);
 
 export const SNAPSHOT_NAME = `muster-stale-shop-use1-${ID}`;
 export const STALE = { arn: HOME_CLUSTER, id: 'cluster-OLD' };
@@ -44,14 +44,14 @@ export const SNAPSHOT: SnapshotObserved = {
 };
 
 export const KEPT = { snapshot: SNAPSHOT_NAME, at: later(600), since: later(-5), shape: SHAPE };
-export const snapshotted = ended('snapshot-stale', 700, 'done', KEPT);
+export const snapshotted = stepDone('snapshot-stale', 700, 'done', KEPT);
 
 /** A data point without clients for each of so many minutes, newest first. */
 export const listIdleMinutes = (length: number) =>
   Array.from({ length }, (_, minute) => ({ count: 0, age_s: 60 * (minute + 1) }));
 
 export const planFailback = (rebuild: Rebuild = { stale: STALE }): Plan => ({
-  ...lost.plan,
+  ...FORCED_PROMOTE.plan,
   kind: 'failback',
   from: STANDBY,
   to: HOME,
@@ -74,7 +74,15 @@ export function askDeletion(
   { round = 2, at_s = 800 } = {},
 ): readonly Timed[] {
   const plan = planFailback({ stale: STALE, deletion });
-  const question = { round, planHash: 'h', deadline: later(at_s + 900), why: '', nonce: 'n', plan, facts: lost.facts };
+  const question = {
+    round,
+    planHash: 'h',
+    deadline: later(at_s + 900),
+    why: '',
+    nonce: 'n',
+    plan,
+    facts: FORCED_PROMOTE.facts,
+  };
   const asked = timed({ type: 'approval-asked', by: 'step:delete-stale', data: question }, at_s);
   if (decision === undefined) return [asked];
   const data = { round, decision, by: ['bo', 'chen'], votes: { seq: 0, mac: '' } };
@@ -82,7 +90,7 @@ export function askDeletion(
 }
 
 export const retaken = (snapshot: string, seconds: number): Timed =>
-  acted('delete-stale', { kind: 'take-snapshot', snapshot, cluster: HOME_CLUSTER }, seconds);
+  stepActing('delete-stale', { kind: 'take-snapshot', snapshot, cluster: HOME_CLUSTER }, seconds);
 
 export const retried = (step: StepId, seconds: number): Timed =>
   timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);
@@ -90,7 +98,7 @@ export const retried = (step: StepId, seconds: number): Timed =>
 /** The context of a step of an approved failback, at second 3600. */
 export function createFailbackContext(step: StepId, events: readonly Timed[] = [], plan = planFailback()): StepContext {
   const started = timed({ type: 'step-started', by: `step:${step}`, data: { step, region: HOME } }, 100);
-  const operation = core.approvedOperation([started, ...events], { ...lost, plan });
+  const operation = core.approvedOperation([started, ...events], { ...FORCED_PROMOTE, plan });
   return {
     config,
     app: { ...app, home: STANDBY, standby: HOME },
@@ -100,15 +108,15 @@ export function createFailbackContext(step: StepId, events: readonly Timed[] = [
     now_ms: Date.parse(later(3_600)),
     elapsed_s: 60,
     environment: ENVIRONMENT,
-    ledger: memoryLedger({ now: () => later(3_600) }),
+    ledger: createMemoryLedger({ now: () => later(3_600) }),
   };
 }
 
 /** Home has its old cluster and any snapshot that is asked for. The standby writes, on a newer engine version. */
-export const fakeStaleHome = (answers: Readonly<Record<string, Answer>> = {}): Call[] =>
+export const fakeStaleHome = (answers: Readonly<Record<string, FakeAwsAnswer>> = {}): FakeAwsCall[] =>
   fakeAws({
     DescribeGlobalClusters: {},
-    DescribeDBClusters: (_: never, { region }: Call) => ({
+    DescribeDBClusters: (_: never, { region }: FakeAwsCall) => ({
       DBClusters: [
         region === HOME
           ? { DBClusterArn: HOME_CLUSTER, DbClusterResourceId: STALE.id, Engine: 'as-now', EngineVersion: '16.4' }

@@ -4,7 +4,7 @@ import { orientAppForRebuild } from '../../../core/plan/direction.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { findRebuildBlocker, requireRebuildClient } from '../../../lambdas/steps/stale-home.ts';
 import { withReplaceableReplica } from '../../../sandbox/world/databases.ts';
-import { HOME, STANDBY, shop } from '../../core/fixture.ts';
+import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
 import { createFailbackContext, planFailback } from './stale-fixture.ts';
 
@@ -33,7 +33,7 @@ async function findBlocker(successorArns: readonly string[]): Promise<string | u
       DBInstances: [region === HOME ? { DBInstanceArn: HOME_ARN } : standby],
     }),
   });
-  const app = withReplaceableReplica(shop());
+  const app = withReplaceableReplica(getShop());
   // Then RDS is not asked what it offers.
   const database = { ...app.database, recreate: 'by-hand' } as const;
   const configuredApp = orientAppForRebuild({ ...app, database }, REPROTECT);

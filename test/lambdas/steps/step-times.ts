@@ -1,8 +1,8 @@
 import type { StepId } from '../../../core/engine/runner/steps.ts';
-import { HOME, timed } from '../../core/fixture.ts';
+import { eventAt, HOME } from '../../core/fixture.ts';
 
 export const started = (step: StepId, seconds: number) =>
-  timed({ type: 'step-started', by: `step:${step}`, data: { step, region: HOME } }, seconds);
+  eventAt({ type: 'step-started', by: `step:${step}`, data: { step, region: HOME } }, seconds);
 
 export const retried = (step: StepId, seconds: number) =>
-  timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);
+  eventAt({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { checkUsersServed } from '../../../lambdas/steps/users-served.ts';
-import { shop } from '../../core/fixture.ts';
-import { connect, net } from '../web.ts';
+import { getShop } from '../../core/fixture.ts';
+import { fakeNetwork, stubNetwork } from '../web.ts';
 
-const context = { app: shop() };
+const context = { app: getShop() };
 
 beforeEach(() => {
-  net.resolve = () => ['192.0.2.1'];
-  connect();
+  fakeNetwork.resolve = () => ['192.0.2.1'];
+  stubNetwork();
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -18,7 +18,7 @@ test.each([
   [200, true],
   [503, false],
 ])('HTTP %i from the health endpoint means that users are served: %s', async (status, isServed) => {
-  net.ask = () => ({ status });
+  fakeNetwork.ask = () => ({ status });
   expect(await checkUsersServed(context)).toBe(isServed);
 });
 
@@ -26,7 +26,7 @@ test('gives up on an unresponsive health endpoint after about a second', async (
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   // The limit leaves out the function's own work, of which a busy machine has more.
   vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue({ active: 0, idle: 0, utilization: 0 });
-  net.ask = () => 'silence';
+  fakeNetwork.ask = () => 'silence';
   const onAnswer = vi.fn();
   const check = checkUsersServed(context).then(onAnswer);
   await vi.advanceTimersByTimeAsync(1_500);

@@ -7,23 +7,23 @@ import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { decideFenceStep, fence } from '../../../lambdas/steps/fence/step.ts';
 import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';
 import { switchWorkers } from '../../../lambdas/steps/switch-workers/step.ts';
-import { config, HOME, planned, STANDBY, service, shop } from '../../core/fixture.ts';
-import { naming } from '../../core/naming.ts';
-import { plannedHome, shopHome } from '../../core/way-home.ts';
-import { actsIn, contextOf, remembered } from './fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, getShop, HOME, observedService, STANDBY } from '../../core/fixture.ts';
+import { textContaining } from '../../core/text-containing.ts';
+import { buildFailbackPlanAndFacts, shopHome } from '../../core/way-home.ts';
+import { buildStepContext, listActingEvents, listDecidedActs } from './fixture.ts';
 
 /** `orders` is a worker service. */
-const working = shop(
-  config((raw) => {
+const working = getShop(
+  buildTestConfig((raw) => {
     Object.assign((raw.applications.shop['services'] as object[])[1] ?? {}, { worker: true });
   }),
 );
 const orders = working.services[1];
 if (orders === undefined) throw new Error('the example has one service');
-const home = plannedHome({}, working);
+const home = buildFailbackPlanAndFacts({}, working);
 const at = (step: 'fence' | 'scale-out' | 'switch-workers', seconds: number, events = {}) =>
-  contextOf(step, seconds, { from: home, app: shopHome(working), ...events }) as StepContext;
-const atHome = (change: object) => known(service({ region: HOME, ...change }));
+  buildStepContext(step, seconds, { from: home, app: shopHome(working), ...events }) as StepContext;
+const atHome = (change: object) => known(observedService({ region: HOME, ...change }));
 const webUp = atHome({ min: 6, desired: 6, max: 24, running: 6, healthy: 6 });
 const idle = atHome({ name: 'orders', min: 0, desired: 0, max: 12, running: 0, healthy: undefined });
 
@@ -39,7 +39,7 @@ describe('a failback', () => {
   test('a failback’s scale-out excludes worker services', () => {
     expect(scaleOut.decide([webUp, idle], at('scale-out', 100))).toMatchObject({
       do: 'done',
-      detail: naming('web 6'),
+      detail: textContaining('web 6'),
     });
     const only = { ...working, services: [orders] };
     expect(scaleOut.definition.describe(home.plan, only)).toMatchObject({ applies: false });
@@ -49,10 +49,10 @@ describe('a failback', () => {
       calls: ['application-autoscaling:RegisterScalableTarget', 'ecs:UpdateService'],
       note: 'starts orders',
     });
-    expect(switchWorkers.definition.describe(planned().plan, only)).toMatchObject({ applies: false });
+    expect(switchWorkers.definition.describe(buildPlanAndFacts().plan, only)).toMatchObject({ applies: false });
   });
 
-  const running = { ok: true, value: service({ name: 'orders', desired: 0, min: 0, running: 1 }) } as const;
+  const running = { ok: true, value: observedService({ name: 'orders', desired: 0, min: 0, running: 1 }) } as const;
   const seen = { listeners: [], services: [running], workers: [] };
   test('a failback waits up to 15 minutes for the standby’s workers to stop', () => {
     for (const seconds of [116, 230, 990]) {
@@ -63,12 +63,12 @@ describe('a failback', () => {
     const { operation } = at('fence', 100);
     expect(fence.getTimeLimit_s(working, operation)).toBe(900);
     expect(fence.needsDecisionAtLimit?.(operation)).toBe(true);
-    expect(fence.needsDecisionAtLimit?.(contextOf('fence', 100).operation)).toBe(false);
+    expect(fence.needsDecisionAtLimit?.(buildStepContext('fence', 100).operation)).toBe(false);
   });
 
   test('a failback starts home’s worker services without waiting for their tasks', () => {
     const first = switchWorkers.decide([{ service: orders, standby: idle }], at('switch-workers', 100));
-    expect(actsIn(first)).toEqual([
+    expect(listDecidedActs(first)).toEqual([
       {
         kind: 'set-capacity',
         service: { kind: 'ecs', name: 'orders' },
@@ -77,7 +77,7 @@ describe('a failback', () => {
       },
     ]);
     const started = atHome({ name: 'orders', min: 3, desired: 3, max: 12, running: 0 });
-    const events = remembered('switch-workers', first, 100);
+    const events = listActingEvents('switch-workers', first, 100);
     expect(
       switchWorkers.decide([{ service: orders, standby: started }], at('switch-workers', 101, { events })),
     ).toMatchObject({ do: 'done', outcome: 'done' });
@@ -87,6 +87,6 @@ describe('a failback', () => {
 });
 
 test('a promote starts worker services during scale-out', () => {
-  expect(findServiceStartStep(orders, planned().plan)).toBe('scale-out');
-  expect(planned().plan.to).toBe(STANDBY);
+  expect(findServiceStartStep(orders, buildPlanAndFacts().plan)).toBe('scale-out');
+  expect(buildPlanAndFacts().plan.to).toBe(STANDBY);
 });

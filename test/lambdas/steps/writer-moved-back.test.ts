@@ -2,19 +2,19 @@ import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { decideIfWriterMovedBack, listWriterMovedEvents } from '../../../lambdas/steps/writer-moved-back.ts';
-import { database, timed } from '../../core/fixture.ts';
-import { naming } from '../../core/naming.ts';
-import { contextOf, ended } from './fixture.ts';
+import { eventAt, observedDatabase } from '../../core/fixture.ts';
+import { textContaining } from '../../core/text-containing.ts';
+import { buildStepContext, stepDone } from './fixture.ts';
 
 const HOME = 'us-east-1';
 const STANDBY = 'us-west-2';
 /** The global cluster with its writer in this region. */
 const writerIn = (region: string, status = 'available') => {
-  const seen = database();
+  const seen = observedDatabase();
   return known({ ...seen, status, members: seen.members.map((one) => ({ ...one, isWriter: one.region === region })) });
 };
 const observed = (writer: string, seconds: number) =>
-  timed(
+  eventAt(
     {
       type: 'database-observed',
       by: 'step:verify',
@@ -23,11 +23,11 @@ const observed = (writer: string, seconds: number) =>
     seconds,
   );
 const at = (seconds: number, ...events: readonly ReturnType<typeof observed>[]) =>
-  contextOf('verify', seconds, {
+  buildStepContext('verify', seconds, {
     events: [
       observed(STANDBY, 190),
-      ended('promote-database', 200, 'done'),
-      ended('switch-traffic', 250, 'done'),
+      stepDone('promote-database', 200, 'done'),
+      stepDone('switch-traffic', 250, 'done'),
       ...events,
     ],
   }) as unknown as StepContext;
@@ -51,7 +51,7 @@ test('pauses once the writer has been back at home for 30 seconds', () => {
   expect(decideIfWriterMovedBack(back, at(329, observed(HOME, 300)))).toBeUndefined();
   expect(decideIfWriterMovedBack(back, at(330, observed(HOME, 300)))).toMatchObject({
     do: 'pause',
-    why: naming(HOME, STANDBY, '/dr failback shop', 'Abort', 'Retry'),
+    why: textContaining(HOME, STANDBY, '/dr failback shop', 'Abort', 'Retry'),
   });
   expect(
     decideIfWriterMovedBack({ database: writerIn(HOME, 'switching-over') }, at(330, observed(HOME, 300))),

@@ -3,9 +3,9 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { readRotation } from '../../../lambdas/traffic/rotation.ts';
 import { withBothRegions } from '../../../sandbox/rehearsal/scenarios/both-regions.ts';
 import { byAccelerator } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { config, HOME, STANDBY, shop } from '../../core/fixture.ts';
+import { buildTestConfig, getShop, HOME, STANDBY } from '../../core/fixture.ts';
 
-const app = shop(withBothRegions(byAccelerator(config())));
+const app = getShop(withBothRegions(byAccelerator(buildTestConfig())));
 const PUT_BACK = { isOut: false, dials: { [HOME]: 80, [STANDBY]: 30 } };
 
 afterEach(() => vi.restoreAllMocks());

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
-import { bareWorld } from '../world/bare-world.ts';
+import { createBareWorld } from '../world/bare-world.ts';
 
 const front = { kind: 'http', name: 'front', within_ms: 5_000 } as const;
 const smokeTests = [
@@ -10,8 +10,8 @@ const smokeTests = [
 const healthUrl = 'https://status.example.org:8443/up?deep=1';
 const writeUrl = 'https://orders.example.com/test';
 
-async function worldOf(changes: Parameters<typeof bareWorld>[0] = {}) {
-  const world = bareWorld(changes, (config) =>
+async function worldOf(changes: Parameters<typeof createBareWorld>[0] = {}) {
+  const world = createBareWorld(changes, (config) =>
     changeShop(config, (shop) => ({
       ...shop,
       verify: { ...shop.verify, healthUrl, writeUrl },

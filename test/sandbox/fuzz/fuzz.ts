@@ -5,11 +5,11 @@ import { clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
 import { modelOf, type OperationModel, type ServiceModel } from '../../../simulator/aws/wire/model.ts';
 import { type Random, seeded } from '../../../simulator/random.ts';
 import { NetworkFailure, type WireRequest, type WireResponse } from '../../../simulator/wire.ts';
-import { bareWorld, HOME, STANDBY } from '../world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../world/bare-world.ts';
 import { Inputs } from './inputs.ts';
 import { SAMPLES } from './samples.ts';
 
-type Bare = ReturnType<typeof bareWorld>;
+type Bare = ReturnType<typeof createBareWorld>;
 
 /** An operation that the sandbox simulates. */
 interface Target {
@@ -49,7 +49,7 @@ export async function fuzz(seed: string, worlds: number): Promise<Fuzzed> {
   let operations = 0;
   let calls = 0;
   for (let world = 0; world < worlds; world += 1) {
-    const bare = bareWorld();
+    const bare = createBareWorld();
     const targets = targetsOf(bare);
     operations = targets.length;
     if (world === 0) teach(inputs, bare, targets);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { operationView } from '../../../sandbox/ports/state.ts';
-import { play } from '../../sim/runs.ts';
+import { playListedScenario } from '../../sim/runs.ts';
 
 /** The fields of `state` in GET /operations at commit 130dee12, by the path to their object. */
 const RELEASED = {
@@ -18,7 +18,7 @@ const RELEASED = {
 };
 
 test('GET /operations keeps the released names of the fields, and shows no task token', async () => {
-  const { world, result } = await play('home-region-lost');
+  const { world, result } = await playListedScenario('home-region-lost');
   const { state } = operationView(world, result.operation ?? '') as { state: object };
   for (const [path, fields] of Object.entries(RELEASED))
     for (const field of fields.split(/\s+/)) expect(state).toHaveProperty(path === '' ? field : `${path}.${field}`);

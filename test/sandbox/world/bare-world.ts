@@ -28,8 +28,8 @@ function exampleConfig(): Config {
   return parsed.value.config;
 }
 
-/** The sandbox of the example configuration, without Muster. */
-export function bareWorld(changes: SeedChanges = {}, change: (config: Config) => Config = (config) => config) {
+/** Creates the example's simulated world, in which Muster's functions and state machines do nothing. */
+export function createBareWorld(changes: SeedChanges = {}, change: (config: Config) => Config = (config) => config) {
   const clock = new VirtualClock(START_MS);
   const config = change(exampleConfig());
   const world = createWorld({ config, seed: 'bare', clock, artifacts: ARTIFACTS, changes });

@@ -3,7 +3,7 @@ import { ECS } from '@aws-sdk/client-ecs';
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { scheduleCapacity, setLoad, suspendScaling } from '../../../sandbox/world/capacity.ts';
-import { bareWorld, HOME, STANDBY } from './bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from './bare-world.ts';
 
 const WEB = { application: 'shop', service: 'web' } as const;
 
@@ -18,7 +18,7 @@ function onInstances(config: Config): Config {
   return { ...config, applications: { ...config.applications, shop: { ...shop, services } } };
 }
 
-async function fence(bare: ReturnType<typeof bareWorld>): Promise<void> {
+async function fence(bare: ReturnType<typeof createBareWorld>): Promise<void> {
   const { scaling, ecs } = bare.world.services;
   const { clock, random } = bare.world;
   const call = { clock, random, accountId: '111122223333', region: HOME, caller: { name: 'test', region: HOME } };
@@ -33,11 +33,11 @@ async function fence(bare: ReturnType<typeof bareWorld>): Promise<void> {
 
 describe('simulated ECS services', () => {
   test('tasks wait for the deregistration delay only when `drains` is set', async () => {
-    const plain = bareWorld();
+    const plain = createBareWorld();
     await fence(plain);
     await plain.pass(31);
     expect(plain.world.services.ecs.executingTasks(HOME, 'shop', 'web')).toBe(0);
-    const draining = bareWorld({ drains: true, deregistrationDelay_s: 120 });
+    const draining = createBareWorld({ drains: true, deregistrationDelay_s: 120 });
     await fence(draining);
     await draining.pass(119);
     expect(draining.world.services.ecs.executingTasks(HOME, 'shop', 'web')).toBe(6);
@@ -46,7 +46,7 @@ describe('simulated ECS services', () => {
   });
 
   test('the option `daemons` creates daemon services in both regions', async () => {
-    const { options } = bareWorld({ daemons: { orders: 4 } });
+    const { options } = createBareWorld({ daemons: { orders: 4 } });
     for (const region of [HOME, STANDBY]) {
       const ecs = new ECS(options(region));
       const { services } = await ecs.describeServices({ cluster: 'shop', services: ['orders', 'web'] });
@@ -61,7 +61,7 @@ describe('simulated ECS services', () => {
 describe('a service scaled to zero with an unchanged maximum', () => {
   test('a scheduled action restarts a service scaled to zero, unless scaling is suspended', async () => {
     for (const suspended of [false, true]) {
-      const bare = bareWorld();
+      const bare = createBareWorld();
       scheduleCapacity(bare.world, { ...WEB, side: 'home', when: { in_s: 600 }, min: 4, max: 24 });
       await fence(bare);
       if (suspended) suspendScaling(bare.world, { ...WEB, side: 'home' });
@@ -73,7 +73,7 @@ describe('a service scaled to zero with an unchanged maximum', () => {
   });
 
   test('a scaling policy restarts a service scaled to zero when it is under load', async () => {
-    const bare = bareWorld({ scalingPolicies: true });
+    const bare = createBareWorld({ scalingPolicies: true });
     await bare.pass(1_200);
     // In normal operation the policy has nothing to do.
     expect(bare.world.services.ecs.desired(HOME, 'service/shop/web')).toBe(6);
@@ -89,7 +89,7 @@ describe('a service scaled to zero with an unchanged maximum', () => {
 
   test('a scheduled action restarts an empty Auto Scaling group, unless scaling is suspended', async () => {
     for (const suspended of [false, true]) {
-      const bare = bareWorld({}, onInstances);
+      const bare = createBareWorld({}, onInstances);
       const groups = new AutoScaling(bare.options(HOME));
       scheduleCapacity(bare.world, { ...WEB, side: 'home', when: { in_s: 600 }, min: 4, max: 24, desired: 6 });
       const named = { AutoScalingGroupName: 'shop-web' };

@@ -5,14 +5,14 @@ import { CDN_ADDRESS, createCdn } from '../../../sandbox/application/cdn.ts';
 import { withFront, withSecretHeaders } from '../../../sandbox/explorer/settings/closed-settings.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { byAccelerator } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { bareWorld, HOME } from './bare-world.ts';
+import { createBareWorld, HOME } from './bare-world.ts';
 
 const HOME_URL = 'https://198.51.100.10/healthz';
 const CDN_URL = 'https://cdn.shop.example.com/healthz';
 const headers = { [SECRET_HEADER.name]: SECRET_HEADER.value };
 
 test('a restricted load balancer returns 403 unless a request uses the CDN or the secret header', async () => {
-  const { get, pass } = bareWorld({ closed: '403' }, (config) => withSecretHeaders(withFront(config)));
+  const { get, pass } = createBareWorld({ closed: '403' }, (config) => withSecretHeaders(withFront(config)));
   await pass(60);
   expect((await get(HOME_URL)).status).toBe(403);
   expect((await get(HOME_URL, { headers })).status).toBe(200);
@@ -29,7 +29,7 @@ test.each([
 ] as const)(
   'with restricted load balancers and %s, the public host name returns %i',
   async (_, status, change, changes) => {
-    const { get, pass } = bareWorld({ closed: '403', ...changes }, change);
+    const { get, pass } = createBareWorld({ closed: '403', ...changes }, change);
     await pass(90);
     expect((await get('https://shop.example.com/healthz')).status).toBe(status);
   },
@@ -37,20 +37,20 @@ test.each([
 
 test('connections to a firewalled, internal or failed load balancer are dropped, unlike those to a CDN', () => {
   const request = { method: 'GET', url: new URL(HOME_URL), headers: {}, body: new Uint8Array() };
-  const askHome = ({ world }: ReturnType<typeof bareWorld>) =>
+  const askHome = ({ world }: ReturnType<typeof createBareWorld>) =>
     world.applications[0]?.application.hostAt(request.url.hostname)?.respond(request)?.status;
-  const drops = ({ world }: ReturnType<typeof bareWorld>, url = HOME_URL) =>
+  const drops = ({ world }: ReturnType<typeof createBareWorld>, url = HOME_URL) =>
     world.network.timesOutInHandshake?.(new URL(url));
-  const dropping = bareWorld({ closed: 'drop' });
+  const dropping = createBareWorld({ closed: 'drop' });
   expect([askHome(dropping), drops(dropping)]).toEqual([undefined, true]);
-  const internal = bareWorld({}, (config) =>
+  const internal = createBareWorld({}, (config) =>
     changeShop(structuredClone(config), (shop) => {
       Object.assign(shop.traffic.home, { target: 'internal-shop-1.us-east-1.elb.amazonaws.com' });
       return shop;
     }),
   );
   expect([askHome(internal), drops(internal)]).toEqual([undefined, true]);
-  const refusing = bareWorld({ closed: '403' }, withFront);
+  const refusing = createBareWorld({ closed: '403' }, withFront);
   expect(askHome(refusing)).toBe(403);
   refusing.world.lose(HOME);
   expect([askHome(refusing), drops(refusing)]).toEqual([undefined, true]);
@@ -73,5 +73,5 @@ test('the CDN caches GET errors for 10 s and times out on the origin after 30 s'
 });
 
 test('a health endpoint whose host differs from the DNS record is simulated as a CDN', () => {
-  expect(bareWorld({}, withFront).world.applications[0]?.application.hostAt(CDN_ADDRESS)).toBeDefined();
+  expect(createBareWorld({}, withFront).world.applications[0]?.application.hostAt(CDN_ADDRESS)).toBeDefined();
 });

@@ -4,7 +4,7 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { AS_CONFIGURED } from '../../../sandbox/world/seed.ts';
 import { buildShape } from '../../sim/stories/shape.ts';
-import { bareWorld } from './bare-world.ts';
+import { createBareWorld } from './bare-world.ts';
 
 const withoutTargetGroups = (app: ApplicationConfig): ApplicationConfig =>
   JSON.parse(JSON.stringify(app, (key, value) => (key === 'targetGroupArn' ? undefined : value)));
@@ -17,7 +17,7 @@ test.each([
   ['eks', 'with', 0],
 ] as const)('in a team’s rehearsal, %s %s targetGroupArn drains %i targets for 300 s', async (kind, naming, count) => {
   const config = buildShape(['no-db', kind, 'record'], ['no-db', 'no-compute', 'record']);
-  const { world, shop, pass } = bareWorld(AS_CONFIGURED, () =>
+  const { world, shop, pass } = createBareWorld(AS_CONFIGURED, () =>
     naming === 'with' ? config : changeShop(config, withoutTargetGroups),
   );
   const web = shop.config.services[0] ?? expect.unreachable();

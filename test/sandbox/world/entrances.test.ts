@@ -6,9 +6,9 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { buildEntrances, withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { ENTRANCE_DNS_FAULTS } from '../../../sandbox/world/entrance-faults.ts';
 import { listSeededEntrances } from '../../../sandbox/world/entrances.ts';
-import { bareWorld, HOME } from './bare-world.ts';
+import { createBareWorld, HOME } from './bare-world.ts';
 
-async function startShop(bare = bareWorld({}, withEntrances(2))) {
+async function startShop(bare = createBareWorld({}, withEntrances(2))) {
   await bare.pass(90);
   const { world, shop } = bare;
   const [, api] = shop.entrances;
@@ -56,12 +56,12 @@ test.each([
 });
 
 test('the account may have entrances that muster.yaml omits, in a subzone or behind the main load balancer', async () => {
-  const { config } = bareWorld().shop;
+  const { config } = createBareWorld().shop;
   const { home, standby } = requireZone(config.traffic);
   const entrances = buildEntrances(config, 2).map((one, index) =>
     index === 0 ? { ...one, home, standby } : { ...one, hostedZoneId: 'Z0ADMIN' },
   );
-  const { get, shop, listServed } = await startShop(bareWorld({ entrances: { shop: entrances } }));
+  const { get, shop, listServed } = await startShop(createBareWorld({ entrances: { shop: entrances } }));
   expect(shop.entrances.map(({ isInFile }) => isInFile)).toEqual([true, false, false]);
   expect(listServed()).toEqual([true, true, true]);
   expect((await get('https://api.example.org/health')).status).toBe(200);
@@ -73,7 +73,7 @@ test.each([
   ['admin site', ['site', '', 'admin']],
   ['api', ['api', '', '']],
 ])('the services "%s" stand behind the shop, api and admin as %j', (names, expected) => {
-  const config = changeShop(withEntrances(2)(bareWorld().world.config), (shop) => ({
+  const config = changeShop(withEntrances(2)(createBareWorld().world.config), (shop) => ({
     ...shop,
     services: names
       .split(' ')
@@ -96,7 +96,7 @@ test.each([
 ])('with a smoke test on %s, the main and the further load balancer answer it with %j', async (host, statuses) => {
   const smokeTests = [{ kind: 'http' as const, name: 'page', url: `https://${host}/`, status: 200, within_ms: 5_000 }];
   const { get, shop } = await startShop(
-    bareWorld({}, (config) =>
+    createBareWorld({}, (config) =>
       changeShop(config, (app) => ({
         ...app,
         traffic: {

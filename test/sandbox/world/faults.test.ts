@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { REQUEST_FAILURES } from '../../../sandbox/application/fault.ts';
 import { firstServedWrite } from '../../../sandbox/application/user.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
-import { bareWorld, HOME, STANDBY } from './bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from './bare-world.ts';
 
 const SHOP = 'https://shop.example.com';
 const HOME_ADDRESS = '198.51.100.10';
@@ -12,7 +12,7 @@ const SERVICES = new DescribeServicesCommand({ cluster: 'shop', services: ['web'
 
 describe('application faults', () => {
   test('an application fault fails every request while the load balancer’s targets stay healthy', async () => {
-    const { world, shop, get } = bareWorld({ regionHeader: 'x-served-region' });
+    const { world, shop, get } = createBareWorld({ regionHeader: 'x-served-region' });
     shop.fail(HOME, { status: 503 });
     for (const path of ['/', '/healthz', '/elsewhere']) {
       expect(await get(`${SHOP}${path}`)).toMatchObject({ status: 503, region: HOME });
@@ -28,7 +28,7 @@ describe('application faults', () => {
   });
 
   test('an application fault with `unhealthyTargets` also fails target health checks', async () => {
-    const { world, shop, pass } = bareWorld();
+    const { world, shop, pass } = createBareWorld();
     const group = shop.config.services[0]?.standby.targetGroupArn ?? '';
     shop.fail(STANDBY, { status: 500, unhealthyTargets: true });
     world.services.elb.healthyTargets(group);
@@ -40,7 +40,7 @@ describe('application faults', () => {
   });
 
   test('an application fault can fail only a fraction of requests', async () => {
-    const { world, clock, shop, get, pass } = bareWorld();
+    const { world, clock, shop, get, pass } = createBareWorld();
     shop.fail(HOME, { status: 500, share: 0.3 });
     let failed = 0;
     for (let count = 0; count < 200; count += 1) {
@@ -66,20 +66,20 @@ describe('application faults', () => {
     ['refuse', 'ECONNREFUSED', undefined],
     ['certificate', 'certificate has expired', 200],
   ] as const)('the fault `%s` fails the connection', (how, error, checkersStatus) => {
-    const { world, shop } = bareWorld();
+    const { world, shop } = createBareWorld();
     shop.fail(HOME, { how });
     expect(() => shop.application.respond(HOME, { method: 'GET', path: '/' })).toThrow(error);
     expect(world.network.probe({ url: new URL(SHOP), address: HOME_ADDRESS })).toBe(checkersStatus);
   });
 
   test.each(REQUEST_FAILURES)('the fault `%s` fails users', (how) => {
-    const { shop } = bareWorld();
+    const { shop } = createBareWorld();
     shop.fail(HOME, { how });
     expect(shop.application.write(HOME)).toMatchObject({ served: false });
   });
 
   test('a hanging application accepts the connection, unlike a closed load balancer', () => {
-    const { world, shop } = bareWorld();
+    const { world, shop } = createBareWorld();
     shop.fail(HOME, { how: 'hang' });
     expect(shop.application.respond(HOME, { method: 'GET', path: '/' })).toBeUndefined();
     expect(world.network.timesOutInHandshake?.(new URL(`https://${HOME_ADDRESS}`))).toBe(false);
@@ -90,7 +90,7 @@ describe('application faults', () => {
     [{ maxPerSecond: 1 }, [200, 429], 0],
     [{ redirect: 302 }, [302, 302], 0],
   ])('the habit %j changes answers, and fails no user', async (habit, statuses, took_s) => {
-    const { clock, shop, get } = bareWorld();
+    const { clock, shop, get } = createBareWorld();
     shop.application.setHabit(habit);
     const start_ms = clock.now_ms();
     expect([(await get(SHOP)).status, (await get(SHOP)).status]).toEqual(statuses);
@@ -99,7 +99,7 @@ describe('application faults', () => {
   });
 
   test('an application fault rejects a `share` of 0, above 1 or NaN', () => {
-    const { shop } = bareWorld();
+    const { shop } = createBareWorld();
     for (const share of [0, 1.5, Number.NaN]) expect(() => shop.fail(HOME, { status: 500, share })).toThrow('no share');
   });
 });
@@ -119,7 +119,7 @@ describe('AWS APIs that fail in part', () => {
   }
 
   test('failCalls fails a fraction of one service’s calls in one region until it is cleared', async () => {
-    const { world, options, get } = bareWorld();
+    const { world, options, get } = createBareWorld();
     const end = failCalls(world, { region: HOME, service: 'ecs', share: 0.5, how: '503' });
     const home = new ECSClient(options(HOME));
     const found = await outcomes(40, () => home.send(SERVICES));
@@ -136,7 +136,7 @@ describe('AWS APIs that fail in part', () => {
   });
 
   test('failCalls uses each service’s error codes and can apply a change despite the error', async () => {
-    const { world, options } = bareWorld();
+    const { world, options } = createBareWorld();
     const ecs = new ECSClient(options(HOME));
     const rds = new RDSClient(options(HOME));
     const ends = [failCalls(world, { how: 'throttle', region: HOME })];
@@ -151,7 +151,7 @@ describe('AWS APIs that fail in part', () => {
 });
 
 describe('names of a region that do not resolve', () => {
-  const ask = async (region: string, { options }: ReturnType<typeof bareWorld>) =>
+  const ask = async (region: string, { options }: ReturnType<typeof createBareWorld>) =>
     new ECSClient(options(region)).send(SERVICES).then(
       () => 'ok',
       (error: { code?: string; name: string }) => error.code ?? error.name,
@@ -163,7 +163,7 @@ describe('names of a region that do not resolve', () => {
   ] as const)(
     'the DNS fault %s makes a region’s APIs unreachable while its application still responds',
     async (fault, code) => {
-      const bare = bareWorld();
+      const bare = createBareWorld();
       bare.world.network.faults.setRegionNames(HOME, fault);
       expect(await ask(HOME, bare)).toBe(code);
       expect(await ask(STANDBY, bare)).toBe('ok');
@@ -174,7 +174,7 @@ describe('names of a region that do not resolve', () => {
   );
 
   test('a DNS fault for one service does not affect the region’s other services', async () => {
-    const bare = bareWorld();
+    const bare = createBareWorld();
     bare.world.network.faults.setRegionNames(HOME, 'not-found', ['dynamodb']);
     expect(await ask(HOME, bare)).toBe('ok');
     bare.world.network.faults.setRegionNames(HOME, 'not-found', ['ecs']);
@@ -182,7 +182,7 @@ describe('names of a region that do not resolve', () => {
   });
 
   test('a region’s DNS fault also affects lookups through a public resolver', async () => {
-    const { world, play } = bareWorld();
+    const { world, play } = createBareWorld();
     const caller = { name: 'person:ana', region: undefined };
     const resolve = () => play(world.network.resolve('ecs.us-east-1.amazonaws.com', 'A', '1.1.1.1', caller));
     expect((await resolve()).addresses).toHaveLength(1);

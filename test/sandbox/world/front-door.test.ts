@@ -2,7 +2,7 @@ import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v
 import { describe, expect, test } from 'vitest';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { createAddresses } from '../../../sandbox/application/front-door.ts';
-import { bareWorld, HOME, STANDBY, startStandby } from './bare-world.ts';
+import { createBareWorld, HOME, STANDBY, startStandby } from './bare-world.ts';
 
 const SHOP = 'https://shop.example.com/healthz';
 const TARGETS = {
@@ -14,7 +14,7 @@ describe('the listener that users reach', () => {
   test.each([HOME, STANDBY] as const)(
     'the application’s listener in %s applies rules by priority before its default action',
     async (region) => {
-      const { shop, options, get } = bareWorld();
+      const { shop, options, get } = createBareWorld();
       const elb = new ElasticLoadBalancingV2(options(region));
       const ListenerArn = shop.listenerArn(region);
       const { Listeners } = await elb.describeListeners({ ListenerArns: [ListenerArn ?? ''] });
@@ -51,7 +51,7 @@ describe('the listener that users reach', () => {
 
   test('the option `listenerArns` sets a listener’s ARN', () => {
     const arn = 'arn:aws:elasticloadbalancing:us-east-1:111122223333:listener/app/shop/1/2';
-    const { shop } = bareWorld({ listenerArns: { shop: { home: arn } } });
+    const { shop } = createBareWorld({ listenerArns: { shop: { home: arn } } });
     expect(shop.listenerArn(HOME)).toBe(arn);
     expect(shop.listenerArn(STANDBY)).toMatch(/^arn:aws:elasticloadbalancing:us-west-2:/);
   });
@@ -59,7 +59,7 @@ describe('the listener that users reach', () => {
 
 describe('addresses', () => {
   test('each region has one constant IP address by default', async () => {
-    const { world, shop, pass, get } = bareWorld();
+    const { world, shop, pass, get } = createBareWorld();
     const look = () => world.route53.resolverAnswer('1.1.1.1', 'shop.example.com', 'A', world.clock.now_ms()).records;
     expect(look().map((record) => record.data)).toEqual(['198.51.100.10']);
     await pass(3_600);
@@ -79,7 +79,7 @@ describe('addresses', () => {
   });
 
   test('rotating addresses change between lookups, and the region header still identifies the region', async () => {
-    const { world, shop, pass, get } = bareWorld({
+    const { world, shop, pass, get } = createBareWorld({
       frontDoor: { kind: 'rotating', every_s: 37 },
       regionHeader: 'X-Served-Region',
     });
@@ -109,7 +109,7 @@ describe('addresses', () => {
   });
 
   test('CDN addresses belong to neither region, and the CDN forwards users to the record’s region', async () => {
-    const { world, blog, pass, get } = bareWorld({ frontDoor: { kind: 'cdn' }, regionHeader: 'x-served-region' });
+    const { world, blog, pass, get } = createBareWorld({ frontDoor: { kind: 'cdn' }, regionHeader: 'x-served-region' });
     const { record, hostedZoneId, standby } = requireZone(blog.config.traffic);
     startStandby(world, blog);
     await pass(120);

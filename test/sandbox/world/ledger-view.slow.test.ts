@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LedgerView } from '../../../sandbox/world/ledger-view.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import { play } from '../../sim/runs.ts';
+import { playListedScenario } from '../../sim/runs.ts';
 
 function expectWhatTheTableHas(world: World): void {
   const { table, region } = world.deployment;
@@ -15,7 +15,7 @@ function expectWhatTheTableHas(world: World): void {
 test.each(['fifty-clicks', 'locked-by-people'])(
   '%s: the incrementally read ledger view matches the table',
   async (name) => {
-    const { world } = await play(name);
+    const { world } = await playListedScenario(name);
     expectWhatTheTableHas(world);
     const { table } = world.deployment;
     const changed = table.items().at(-1);

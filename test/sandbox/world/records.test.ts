@@ -2,11 +2,11 @@ import { Route53 } from '@aws-sdk/client-route-53';
 import { describe, expect, test } from 'vitest';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import type { RecordShape } from '../../../sandbox/world/record-shape.ts';
-import { bareWorld, startStandby } from './bare-world.ts';
+import { createBareWorld, startStandby } from './bare-world.ts';
 
 /** The blog, whose strategy is `record`, with its name in another shape. */
 function shaped(shape?: RecordShape) {
-  const bare = bareWorld(shape === undefined ? {} : { records: { blog: shape } });
+  const bare = createBareWorld(shape === undefined ? {} : { records: { blog: shape } });
   const { record, hostedZoneId } = requireZone(bare.blog.config.traffic);
   const route53 = new Route53(bare.options('us-east-1'));
   const sets = async () => {

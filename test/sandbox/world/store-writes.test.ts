@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import { writeIntoStores } from '../../../sandbox/world/store-writes.ts';
 import { seeded } from '../../../simulator/random.ts';
-import { bareWorld, HOME } from './bare-world.ts';
+import { createBareWorld, HOME } from './bare-world.ts';
 
 test('a store’s loss does not grow when home wakes and is lost again without a write', async () => {
-  const { world, clock, shop, pass } = bareWorld();
+  const { world, clock, shop, pass } = createBareWorld();
   // No object reaches the standby's bucket.
   const app = {
     name: 'shop',

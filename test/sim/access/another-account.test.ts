@@ -4,9 +4,9 @@ import { ELSEWHERE, inAnotherAccount } from '../../../sandbox/rehearsal/scenario
 import { offers } from '../../../sandbox/rehearsal/seen.ts';
 import { ACCOUNT, type World } from '../../../sandbox/world/world.ts';
 import type { CallRecord } from '../../../simulator/aws/faults.ts';
-import { typed } from '../requests.ts';
-import { play } from '../runs.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { typeCommand } from '../requests.ts';
+import { playListedScenario } from '../runs.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 /** Muster's own resources, in every account. */
 const OWN = ['dynamodb', 'kms', 'secrets-manager', 'sfn', 'lambda', 'sns', 'sts'];
@@ -57,9 +57,9 @@ test('the readiness check reads each application with credentials for that appli
 });
 
 describe('a promote of an application in another account', () => {
-  let run: Awaited<ReturnType<typeof play>>;
+  let run: Awaited<ReturnType<typeof playListedScenario>>;
   beforeAll(async () => {
-    run = await play('another-account');
+    run = await playListedScenario('another-account');
   });
 
   test('a cross-account promote uses the assumed role only for the application’s resources', {
@@ -119,7 +119,7 @@ describe('a wrong external id', () => {
     const stage = await stageElsewhere('refused');
     stage.world.lose(HOME);
     close(stage.world, FUNCTIONS);
-    const told = await typed(stage, ANA, '/dr promote shop');
+    const told = await typeCommand(stage, ANA, '/dr promote shop');
     const said = JSON.stringify(told);
     expect(told.refusal).toBe('account-closed');
     expect(said).toContain(`arn:aws:iam::${ELSEWHERE.id}:role/muster-command-${STANDBY}`);
@@ -131,7 +131,7 @@ describe('a wrong external id', () => {
   test('/dr status does not rate home’s health if the cross-account role cannot be assumed', async () => {
     const stage = await stageElsewhere('unseen-home');
     close(stage.world, FUNCTIONS);
-    const { ephemeral } = await typed(stage, ANA, '/dr status shop details');
+    const { ephemeral } = await typeCommand(stage, ANA, '/dr status shop details');
     const said = ephemeral.join('\n');
     expect(said).toContain(ELSEWHERE.id);
     expect(said).toContain(`*Home ${HOME}*`);
@@ -145,8 +145,9 @@ describe('a wrong external id', () => {
     world.lose(HOME);
     close(world, ['muster-step-promote-database']);
     await stage.play(() => promoteByTwo(world, stage.script, { reason: 'us-east-1 does not answer' }));
-    const operation = newestOperation(world);
-    const pauses = () => eventsOf(world, world.streams.op(operation)).filter((event) => event.type === 'step-paused');
+    const operation = getNewestOperationId(world);
+    const pauses = () =>
+      listStreamEvents(world, world.streams.op(operation)).filter((event) => event.type === 'step-paused');
     await stage.until(() => pauses().length > 0, 60);
     expect(pauses().map((event) => event.data)).toEqual([
       expect.objectContaining({
@@ -175,13 +176,13 @@ test('a step keeps retrying instead of pausing when STS times out', async () => 
       : undefined,
   );
   world.lose(HOME);
-  expect((await typed(stage, ANA, '/dr promote shop')).refusal).toBe('account-closed');
+  expect((await typeCommand(stage, ANA, '/dr promote shop')).refusal).toBe('account-closed');
   silent = false;
   close(world, ['muster-step-promote-database']);
   await stage.play(() => promoteByTwo(world, stage.script, { reason: 'us-east-1 does not answer' }));
-  const operation = newestOperation(world);
+  const operation = getNewestOperationId(world);
   const pauses = () =>
-    eventsOf(world, world.streams.op(operation)).filter((event) => event.type === 'step-paused').length;
+    listStreamEvents(world, world.streams.op(operation)).filter((event) => event.type === 'step-paused').length;
   await stage.until(() => pauses() > 0, 60);
   silent = true;
   close(world, ['muster-step-promote-database'], ELSEWHERE.externalId);
@@ -201,7 +202,7 @@ test('Muster still plans a switchover from a healthy home when STS is slow', asy
   const stage = await stageElsewhere('slow-sts');
   stage.world.rules.push((at) => (at.service === 'sts' ? { kind: 'answer', latency_ms: 4_200 } : undefined));
   await stage.play(() => askForPromote(stage.script, stage.world.person(ANA), { reason: 'maintenance' }));
-  const plan = stage.world.operation(newestOperation(stage.world))?.plan;
+  const plan = stage.world.operation(getNewestOperationId(stage.world))?.plan;
   expect(plan).toMatchObject({ from: HOME, forced: false, database: { method: 'switchover' } });
 });
 
@@ -217,7 +218,7 @@ test('the timeout of a best-effort call includes the wait for credentials', asyn
     return { kind: 'answer', latency_ms: 4_200 };
   });
   await stage.play(() => promoteByTwo(world, stage.script, { reason: 'us-east-1 does not answer' }));
-  const fence = () => world.operation(newestOperation(world))?.steps.get('fence');
+  const fence = () => world.operation(getNewestOperationId(world))?.steps.get('fence');
   await stage.until(() => fence()?.endedAt !== undefined, 120);
   // The step records its start while it already waits, and that write may queue behind those of other steps.
   const took_s = (Date.parse(fence()?.endedAt ?? '') - askedAt_ms) / 1000;
@@ -231,7 +232,7 @@ test('cross-account credentials are renewed about once an hour, before they expi
   const { world } = stage;
   world.lose(HOME);
   await stage.play(() => promoteByTwo(world, stage.script, { reason: 'us-east-1 does not answer' }));
-  const operation = newestOperation(world);
+  const operation = getNewestOperationId(world);
   await stage.until(() => world.operation(operation)?.ended !== undefined, 3_600);
   // Home is back and its tasks never stop: the reconciler asks it every minute from here on.
   world.environment.fix('ecs.task-stop', Number.POSITIVE_INFINITY);
@@ -252,7 +253,7 @@ test('credentials are used until they expire if STS does not renew them', async 
   const { world } = stage;
   world.lose(HOME);
   await stage.play(() => promoteByTwo(world, stage.script, { reason: 'us-east-1 does not answer' }));
-  await stage.until(() => world.operation(newestOperation(world))?.ended !== undefined, 3_600);
+  await stage.until(() => world.operation(getNewestOperationId(world))?.ended !== undefined, 3_600);
   world.environment.fix('ecs.task-stop', Number.POSITIVE_INFINITY);
   world.wake(HOME);
   const byReconciler = (): readonly CallRecord[] =>

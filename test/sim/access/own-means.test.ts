@@ -13,14 +13,14 @@ import { denyAction } from '../../../sandbox/world/policies.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import { chargeCpuByMemory } from '../../../simulator/lambda/conditions.ts';
 import { buildShape } from '../stories/shape.ts';
-import { eventsOf, newestOperation, playWorld, START_MS, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, listStreamEvents, playWorld, START_MS, type Stage, setStage } from '../world.ts';
 
 const SHAPE = buildShape(['aurora', 'ecs', 'stop']);
 const open = (start_ms = START_MS): Promise<Stage> => setStage('own-means', () => SHAPE, [], { start_ms });
 
 async function check({ world, play }: Stage, event = {}): Promise<Readiness & { readonly texts: readonly string[] }> {
   await play(() => world.lambda.invoke(STANDBY, 'muster-readiness', event));
-  const newest = eventsOf(world, world.streams.ready('shop')).at(-1);
+  const newest = listStreamEvents(world, world.streams.ready('shop')).at(-1);
   const state = newest?.type === 'readiness-changed' ? newest.data.state : EMPTY_READINESS;
   return { ...state, texts: state.findings.map(({ verdict, what }) => `${verdict}: ${what}`) };
 }
@@ -206,7 +206,7 @@ test.each<[string, (stage: Stage) => unknown, RegExp]>([
   plant(stage);
   await stage.play(() => world.lambda.invoke(STANDBY, 'muster-self-test', {}));
   await stage.until(() => world.stepFunctions.executions(STANDBY)[0]?.status === 'SUCCEEDED', 120);
-  expect(world.operation(newestOperation(world))?.ended).toMatchObject({
+  expect(world.operation(getNewestOperationId(world))?.ended).toMatchObject({
     outcome: 'failed',
     why: expect.stringMatching(says),
   });
@@ -226,7 +226,7 @@ test('the permission check of 100 applications finishes well within the limit of
     await world.lambda.invoke(STANDBY, 'muster-readiness', {});
     expect(world.clock.now_ms() - START_MS).toBeLessThan(540_000);
     for (const name of Object.keys(config.applications))
-      expect(eventsOf(world, world.streams.ready(name))).toMatchObject([
+      expect(listStreamEvents(world, world.streams.ready(name))).toMatchObject([
         { data: { state: { passed: expect.arrayContaining(['own-rights', 'own-parts']) } } },
       ]);
   });

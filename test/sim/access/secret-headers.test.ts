@@ -10,7 +10,7 @@ import { withClosedBalancers } from '../../../sandbox/rehearsal/scenario.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { PROMOTE_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 import { WITH_HEADERS } from '../broken-standby/closed.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 test('only permitted functions read the verify.headers secret during a cross-account promote', async () => {
   const found = PROMOTE_SCENARIOS.find(({ name }) => name === 'another-account');
@@ -20,7 +20,7 @@ test('only permitted functions read the verify.headers secret during a cross-acc
     '403',
   );
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
+  const { result, world } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
   expect(result.outcome).toBe('succeeded');
   const reads = world.calls.filter(
     ({ input }) => (input as { SecretId?: string } | undefined)?.SecretId === 'shop/muster-headers',
@@ -42,7 +42,7 @@ test.each(CLOSURES)(
     if (found === undefined) throw new Error('there is no scenario after-region-lost');
     const scenario = withClosedBalancers(found, closed);
     const { config, artifacts } = await loadScenarioDeployment(file, scenario, 'direct');
-    const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
+    const { result, world } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
     expect(result).toMatchObject({ outcome: 'succeeded', world: { trafficRegion: 'eu-west-1' } });
     expect(result.steps.find(({ id }) => id === 'verify')?.detail).not.toContain('NOT CHECKED');
     const deployment = createDeploymentTarget(config, 'muster');

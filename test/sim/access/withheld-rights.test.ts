@@ -21,10 +21,10 @@ import { refuses } from '../../../sandbox/rehearsal/seen.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
 import { withoutDeletion } from '../../../sandbox/world/modes.ts';
 import { renderMessage, renderView } from '../../../simulator/slack/render.ts';
-import { database } from '../../core/fixture.ts';
+import { observedDatabase } from '../../core/fixture.ts';
 import { keepAwsLoaded } from '../../warm-aws.ts';
 import { hasCli, openTerminal } from '../aws-terminal.ts';
-import { play, playScenario, type Run } from '../runs.ts';
+import { playListedScenario, playScenario, type Run } from '../runs.ts';
 import { DELETED_BY_PEOPLE_WAY, expectWay } from '../ways-home.ts';
 
 keepAwsLoaded();
@@ -36,7 +36,7 @@ const readAll = ({ world }: Run): string =>
     .join('\n');
 
 test('deploying a lower `mode` while home is fenced requires an override', async () => {
-  const run = await play('lowered-while-away');
+  const run = await playListedScenario('lowered-while-away');
   expect(run.world.updates.deployed).toEqual([
     { ok: false, why: expect.stringContaining('could not keep us-east-1 stopped') },
     { ok: true },
@@ -96,7 +96,7 @@ test('a pending promote changes nothing once a deployment has lowered the applic
 });
 
 test('a failback deletes nothing if the stale database was already deleted manually', async () => {
-  const run = await play('deleted-by-people');
+  const run = await playListedScenario('deleted-by-people');
   expectWay(DELETED_BY_PEOPLE_WAY, run);
   expect(run.result.calls.filter(({ service, action }) => service === 'rds' && action.startsWith('Delete'))).toEqual(
     [],
@@ -176,7 +176,10 @@ test.runIf(hasCli)(
       hasDeletionProtection: true as const,
       instances: [1, 2].map((n) => ({ id: `shop-use1-${n}`, status: 'available', isWriter: n === 1 || undefined })),
     });
-    const deletion = getDatabaseRules(app).planManualDeletion(database({ members: [] }), database({ standbyCluster }));
+    const deletion = getDatabaseRules(app).planManualDeletion(
+      observedDatabase({ members: [] }),
+      observedDatabase({ standbyCluster }),
+    );
     expect(deletion?.commands.join()).toMatch(/shop-use1-2 .*shop-use1-1 .*--no-delete-automated-backups/);
     await typeAll(terminal, deletion?.commands);
     expect(world.services.rds.rowsOf(HOME, 'shop-use1')).toBeUndefined();
@@ -198,8 +201,10 @@ test.runIf(hasCli)(
     );
     const planDeletion = (instance: object) =>
       getDatabaseRules(app).planManualDeletion(
-        database({ replica: { instance: DBInstance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
-        database({ replica: { instance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
+        observedDatabase({
+          replica: { instance: DBInstance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 },
+        }),
+        observedDatabase({ replica: { instance, homeInstance: undefined, lagPoints: [], replicatedUntil_ms: 0 } }),
       );
     const listCommands = (instance: object) => planDeletion(instance)?.commands;
     await expect(typeAll(terminal, listCommands({ ...DBInstance, DbiResourceId: 'db-FORMER' }))).rejects.toThrow();

@@ -12,7 +12,7 @@ import { withZoneRole, ZONE_ROLE, ZONE_ROLE_FAULTS } from '../../../sandbox/worl
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
 import { listNeeds } from '../../infra/recorded-calls.ts';
 import { buildShape } from '../stories/shape.ts';
-import { eventsOf, START_MS, setStage } from '../world.ts';
+import { listStreamEvents, START_MS, setStage } from '../world.ts';
 
 async function deploy(file: Config) {
   const stage = await setStage('zone-role', () => withZoneRole(file), [], { start_ms: START_MS, isWatched: true });
@@ -21,7 +21,9 @@ async function deploy(file: Config) {
   const { home, standby } = app.config;
   const checkReadiness = async (): Promise<readonly string[]> => {
     await play(() => world.lambda.invoke(standby, 'muster-readiness', {}));
-    const newest = eventsOf(world, world.streams.ready('shop')).findLast(({ type }) => type === 'readiness-changed');
+    const newest = listStreamEvents(world, world.streams.ready('shop')).findLast(
+      ({ type }) => type === 'readiness-changed',
+    );
     const findings = newest?.type === 'readiness-changed' ? newest.data.state.findings : [];
     return findings
       .filter(({ verdict }) => verdict !== 'warn')

@@ -9,16 +9,16 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withApiService } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { approve, waitForEndOrQuestion } from '../exits/steps.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
-const SHOP: readonly Word[] = ['aurora', 'ecs', 'stop'];
+const SHOP: readonly ShapeWord[] = ['aurora', 'ecs', 'stop'];
 const LABELS = ['api', 'admin', 'pay', 'img', 'ws'];
 const ERROR = { status: 503 };
 const API_FAILS = 'api.shop.example.com fails (HTTP 503)';
 
 /** Gives each application so many further entrances with a `healthUrl`, and the shop a service for the first. */
-function build(count: number, ...shapes: readonly (readonly Word[])[]): Config {
+function build(count: number, ...shapes: readonly (readonly ShapeWord[])[]): Config {
   const config = changeShop(buildShape(...shapes), withApiService);
   const applications = Object.entries(config.applications).map(([name, app]) => {
     const traffic = requireZone(app.traffic);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { showHomeStatus } from '../../../sandbox/explorer/faults/write-faults.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 async function readHomeTab({ world }: Story): Promise<string> {
@@ -17,7 +17,7 @@ async function expectRepairWithoutPage(story: Story, text: string): Promise<void
   expect(story.pages).toEqual([]);
 }
 
-test.each<Word[]>([
+test.each<ShapeWord[]>([
   ['aurora-cluster', 'ecs', 'stop'],
   ['replica', 'ecs', 'record', 'no-write-url'],
 ])('a replaced load balancer pages no one, and hides no later loss (%s)', async (...words) => {
@@ -44,7 +44,7 @@ test('a database that needs repair pages only once its writes fail', async () =>
 });
 
 test('no list says "ready" while an API that the move needs fails', async () => {
-  const words: Word[] = ['no-db', 'ecs', 'record'];
+  const words: ShapeWord[] = ['no-db', 'ecs', 'record'];
   const failures = await tellStory(buildShape(words, words, words, words), async (story) => {
     expect(await story.look('status')).toContain('4 ready to promote');
     failCalls(story.world, { region: 'us-west-2', service: 'ecs', how: '503' });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { listRecordedPlacements } from '../../../core/engine/watch/placement-history.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
-const SHOP: Word[] = ['aurora-cluster', 'ecs', 'record'];
+const SHOP: ShapeWord[] = ['aurora-cluster', 'ecs', 'record'];
 
 const readEvents = ({ world }: Story, stream: string) => toEvents(world.ledger().get(stream) ?? []);
 const listChanges = (story: Story) =>

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 test.each([
   ['partial-outage', 'shop', 'succeeded', STANDBY],
@@ -16,7 +16,7 @@ test.each([
     const config = await loadConfigOrExample();
     const scenario = ownScenarios(config, application).find((one) => one.name === name);
     if (scenario === undefined) throw new Error(`there is no ${name}`);
-    const { result } = await rehearsed({
+    const { result } = await rehearseOrThrow({
       scenario,
       seed: '1',
       ...(await loadScenarioDeployment(config, scenario, 'direct')),

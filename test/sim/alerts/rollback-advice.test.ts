@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { PAST_OUTAGES } from '../../../sandbox/world/past-outages.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const ADVICE = 'If you just deployed, roll back first. If not, suspect AWS';
-const AURORA: Word[] = ['aurora', 'ecs', 'record'];
-const LAMBDA: Word[] = ['no-db', 'no-compute', 'record', 'table'];
+const AURORA: ShapeWord[] = ['aurora', 'ecs', 'record'];
+const LAMBDA: ShapeWord[] = ['no-db', 'no-compute', 'record', 'table'];
 
 /** Begins the troubles, and returns the text of each view once Muster has paged. */
 async function readViews(story: Story, troubles: readonly string[]) {
@@ -25,7 +25,7 @@ async function readViews(story: Story, troubles: readonly string[]) {
   };
 }
 
-test.each<[string, Word[], string, offer: RegExp]>([
+test.each<[string, ShapeWord[], string, offer: RegExp]>([
   ['Aurora', AURORA, 'broken-release', /Open promote/],
   ['a read replica in the mode drill', ['replica', 'ecs', 'record', 'drill'], 'broken-release', /dr plan shop/],
   ['the mode observe', [...AURORA, 'observe'], 'broken-release', /dr plan shop/],
@@ -50,7 +50,7 @@ test('a release to both regions gets the advice, although no move is offered', a
   expect(broken).toEqual([]);
 });
 
-test.each<[string, Word[], string[]]>([
+test.each<[string, ShapeWord[], string[]]>([
   ['ECS fails too', AURORA, ['broken-release', 'home-ecs-fails']],
   ['the database is down', AURORA, ['broken-release', 'home-upgrade-fails']],
   ['the region of an application on Lambda is lost', LAMBDA, ['home-lost']],

@@ -8,8 +8,8 @@ import { interactionBody, viewSubmission } from '../../../simulator/slack/payloa
 import { VERDICT_RUNS } from '../expected-runs.ts';
 import { filled, submit } from '../pending.ts';
 import { expectUnchanged, post, signed } from '../requests.ts';
-import { overlaps, play, playRows, playScenario, type Run } from '../runs.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { overlaps, playListedScenario, playRows, playScenario, type Run } from '../runs.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 const eventsIn = ({ world, result }: Run): readonly LedgerEvent[] =>
   (world.ledger().get(world.streams.op(result.operation ?? '')) ?? []).map(({ event }) => event);
@@ -60,7 +60,7 @@ describe('partial failures of the home region', () => {
 });
 
 test('in a partial API outage, Muster proposes a switchover at once if RDS responds', async () => {
-  expect(proposals(await play('apis-fail-in-part', '2'))[0]).toBe('switchover impaired 1');
+  expect(proposals(await playListedScenario('apis-fail-in-part', '2'))[0]).toBe('switchover impaired 1');
 });
 
 test('Muster changes its proposal from failover to switchover if RDS fails only the first check', async () => {
@@ -75,7 +75,7 @@ test('Muster changes its proposal from failover to switchover if RDS fails only 
 });
 
 test('Muster proposes not to move if only home’s AWS APIs are down', async () => {
-  const run = await play('only-apis-dead');
+  const run = await playListedScenario('only-apis-dead');
   expect(run.result.outcome).toBe('declined');
   expect(proposals(run)).toEqual(['failover impaired 1', 'failover impaired 2']);
   expect(eventsIn(run).map(({ type }) => type)).toEqual(['operation-drafted', 'draft-seen-again']);
@@ -86,7 +86,7 @@ test('Muster proposes not to move if only home’s AWS APIs are down', async () 
 });
 
 test('a promote pauses before it moves anything if the standby returns 503', async () => {
-  const run = await play('standby-fails');
+  const run = await playListedScenario('standby-fails');
   expect(run.result.outcome).toBe('aborted');
   expect(eventsIn(run).filter(({ type }) => type === 'step-paused')).toMatchObject([
     { data: { isGate: true, why: expect.stringContaining('fails in us-west-2: 0 of 10 checks pass (HTTP 503)') } },
@@ -95,7 +95,7 @@ test('a promote pauses before it moves anything if the standby returns 503', asy
 });
 
 test('a promote pauses and pages on-call if the standby cannot get enough capacity', async () => {
-  const run = await play('standby-short-of-capacity');
+  const run = await playListedScenario('standby-short-of-capacity');
   const events = eventsIn(run);
   const { steps, notes = [] } = run.world.operation(run.result.operation ?? '') ?? {};
   const pauses = events.filter(({ type }) => type === 'step-paused');
@@ -152,7 +152,8 @@ test('after a planned move, the status shows home as the replica, with its lag',
 
 describe('the dialog of a forced promote', () => {
   const RIGHT = { region: STANDBY, reason: 'us-east-1 does not answer' };
-  const types = ({ world }: Stage) => eventsOf(world, world.streams.op(newestOperation(world))).map(({ type }) => type);
+  const types = ({ world }: Stage) =>
+    listStreamEvents(world, world.streams.op(getNewestOperationId(world))).map(({ type }) => type);
   const dialog = ({ world }: Stage) => world.slack.workspace.views.top(ANA);
 
   /** Home is lost, and Ana sees the plan of the first look. */

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
-const SERVERLESS: Word[] = ['no-db', 'no-compute', 'table', 'record'];
+const SERVERLESS: ShapeWord[] = ['no-db', 'no-compute', 'table', 'record'];
 const WRITE_PAGE = 'ALARM: Muster: test writes of shop fail';
 
 const listPages = ({ pages }: Story): string[] =>
@@ -16,7 +16,7 @@ async function play(tell: (story: Story) => Promise<void>, config: Config = buil
   expect(await tellStory(config, tell)).toEqual([]);
 }
 
-test.each<Word[]>([SERVERLESS, ['aurora', 'ecs', 'stop'], ['no-db', 'ecs', 'table', 'one-region', 'record']])(
+test.each<ShapeWord[]>([SERVERLESS, ['aurora', 'ecs', 'stop'], ['no-db', 'ecs', 'table', 'one-region', 'record']])(
   'failing writes page once, and count as downtime: %s, %s',
   (...words) =>
     play(async (story) => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { confirms } from '../../../sandbox/rehearsal/seen.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
-import { eventsOf } from '../world.ts';
+import { listStreamEvents } from '../world.ts';
 
 const BO = { account: 'U0BO' };
 
@@ -12,7 +12,7 @@ async function expectJoin(story: Story, line: string): Promise<void> {
   const bo = world.person(BO.account);
   await story.ask(line);
   const id = story.findOpenOperation()?.id ?? '';
-  const countVotes = (): number => eventsOf(world, world.streams.vote(id)).length;
+  const countVotes = (): number => listStreamEvents(world, world.streams.vote(id)).length;
   await bo.openHome();
   await bo.click('Approve ...', { isOnHomeTab: true, timeout_s: 15 });
   await bo.waitForModal(confirms('approve'), { timeout_s: 15 });

@@ -3,7 +3,7 @@ import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifa
 import type { Operation } from '../../../core/engine/operation.ts';
 import { homeRegionLost, planned } from '../../../sandbox/rehearsal/scenarios/basic.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 /** What people wait for, in virtual seconds from what they did to what they see; null: the run had no such moment. */
 interface PeopleWait {
@@ -58,7 +58,7 @@ test.each([
   'the promote dialog and the approval request appear within their latency targets: $name',
   async (scenario, silence_s) => {
     const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-    const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
+    const { result, world } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
     const operation = world.operation(result.operation ?? '');
     if (operation === undefined) throw new Error('there was no operation');
     const { dialog_s, request_s, call_s } = peopleWait(world, operation);

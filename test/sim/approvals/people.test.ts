@@ -14,7 +14,7 @@ import {
 } from '../../../sandbox/rehearsal/scenarios/people.ts';
 import { executionDies, homeWakesUpLater } from '../../../sandbox/rehearsal/scenarios/reconciler.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 interface Run {
   readonly result: RehearsalResult;
@@ -24,7 +24,7 @@ interface Run {
 
 async function run(scenario: Scenario): Promise<Run> {
   const config = await loadConfigOrExample();
-  const played = await rehearsed({
+  const played = await rehearseOrThrow({
     scenario,
     seed: 'people',
     config,
@@ -108,7 +108,7 @@ test('approvals from two Slack accounts of one person count as one vote', async 
 test('a promote with a forged approval stops before the database failover', async () => {
   const config = await loadConfigOrExample();
   const artifacts = await loadArtifacts(config);
-  const { result, world } = await rehearsed({ scenario: forgedVote, seed: 'people', config, artifacts });
+  const { result, world } = await rehearseOrThrow({ scenario: forgedVote, seed: 'people', config, artifacts });
   const operation = requested(world);
   expect(result.outcome).toBe('aborted');
   expect(result.ledger.verified).toBe(false);

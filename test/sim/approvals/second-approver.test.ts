@@ -3,8 +3,8 @@ import { ANA, BO, CHEN, DEE, HOME, STANDBY } from '../../../sandbox/rehearsal/ac
 import { listRequested, withGroup } from '../../../sandbox/rehearsal/scenarios/groups.ts';
 import { answersFor, atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { filled, submit } from '../pending.ts';
-import { typed } from '../requests.ts';
-import { eventsOf, isQuiet, type Stage, setStage } from '../world.ts';
+import { typeCommand } from '../requests.ts';
+import { isQuiet, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 let stage: Stage;
 const FIELDS = { region: STANDBY, reason: 'power maintenance' };
@@ -17,13 +17,13 @@ function readDialog(user: string): string {
 
 async function ask(user: string, line: string): Promise<string> {
   stage.world.slack.workspace.views.clear(user);
-  await typed(stage, user, line);
+  await typeCommand(stage, user, line);
   await stage.pass(15);
   return readDialog(user);
 }
 
 const countVotes = (): number =>
-  stage.world.operationIds().flatMap((id) => eventsOf(stage.world, stage.world.streams.vote(id))).length;
+  stage.world.operationIds().flatMap((id) => listStreamEvents(stage.world, stage.world.streams.vote(id))).length;
 
 /** Ana and Bo submit their dialogs at the same instant. Returns the person whose dialog stays open. */
 async function race(region: string): Promise<string> {

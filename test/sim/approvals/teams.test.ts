@@ -3,7 +3,7 @@ import { ANA, askForPromote, BO, HOME } from '../../../sandbox/rehearsal/actions
 import { findOperation } from '../../../sandbox/rehearsal/scenarios/groups.ts';
 import { TEAM_SCENARIOS } from '../../../sandbox/rehearsal/scenarios/teams.ts';
 import { confirms, offers } from '../../../sandbox/rehearsal/seen.ts';
-import { play, playScenario, type Run } from '../runs.ts';
+import { playListedScenario, playScenario, type Run } from '../runs.ts';
 
 /** Returns every text that the channel has shown, also before an edit. */
 const listShownTexts = ({ world }: Run): readonly string[] =>
@@ -13,7 +13,7 @@ const listShownTexts = ({ world }: Run): readonly string[] =>
     .flatMap(({ revisions }) => revisions.map(({ text }) => text));
 
 test('a request expires if only another team’s approvers try to approve it', async () => {
-  const run = await play('other-team-approves');
+  const run = await playListedScenario('other-team-approves');
   expect(run.result).toMatchObject({ outcome: 'expired', world: { writerRegion: 'us-east-1' } });
   const shown = listShownTexts(run).join('\n');
   expect(shown).toContain('<@U0CHEN> <@U0DEE>');
@@ -21,7 +21,7 @@ test('a request expires if only another team’s approvers try to approve it', a
 });
 
 test('each team approves its own applications in a group promote', async () => {
-  const run = await play('group-of-two-teams');
+  const run = await playListedScenario('group-of-two-teams');
   const ends = ['identity', 'shop', 'blog'].map((name) => {
     const operation = findOperation(run.world, name);
     return [operation?.ended?.outcome, operation?.rounds[0]?.decision?.by];

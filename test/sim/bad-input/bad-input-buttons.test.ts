@@ -14,8 +14,8 @@ import {
   tamperedClick,
   votesOf,
 } from '../pending.ts';
-import { expectUnchanged, post, signed, toldBy, typed } from '../requests.ts';
-import { isQuiet, newestOperation, setStage } from '../world.ts';
+import { expectUnchanged, post, signed, toldBy, typeCommand } from '../requests.ts';
+import { getNewestOperationId, isQuiet, setStage } from '../world.ts';
 
 describe('a tampered Approve button', () => {
   let pending: Pending;
@@ -136,7 +136,7 @@ describe('a finished operation', () => {
 
   test('/dr abort is refused for a finished operation', async () => {
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
-      typed(pending.stage, CHEN, `/dr abort ${pending.operation}`),
+      typeCommand(pending.stage, CHEN, `/dr abort ${pending.operation}`),
     );
     expect(result.ephemeral.join()).toMatch(refusalOf('operation-over', { outcome: 'declined' }));
     expect(refusals).toEqual(['operation-over']);
@@ -174,11 +174,11 @@ describe('/dr abort while approval is pending', () => {
     const stage = await setStage('bad-input-buttons-abort');
     const pending = await askedFor(stage);
     const { result, refusals } = await expectOnlyRefusals(pending, () =>
-      typed(stage, 'U0DEE', `/dr abort ${pending.operation}`),
+      typeCommand(stage, 'U0DEE', `/dr abort ${pending.operation}`),
     );
     expect(result.ephemeral.join()).toMatch(refusalOf('not-an-approver'));
     expect(refusals).toEqual(['not-an-approver']);
-    await typed(stage, CHEN, `/dr abort ${pending.operation}`);
+    await typeCommand(stage, CHEN, `/dr abort ${pending.operation}`);
     await stage.until(() => isQuiet(stage.world), 600);
     expect(stage.world.operation(pending.operation)?.ended?.outcome).toBe('aborted');
   });
@@ -231,13 +231,13 @@ describe('abort and decline', () => {
     const stage = await setStage('bad-input-buttons-stop');
     const pending = await askedFor(stage);
     for (const nth of [1, 2, 3, 4]) stage.world.slack.faults.onCall('users.info', nth, '503');
-    const told = await typed(stage, CHEN, '/dr abort Shop false alarm');
+    const told = await typeCommand(stage, CHEN, '/dr abort Shop false alarm');
     const reason = 'false alarm';
     expect(votesOf(pending)).toMatchObject([{ identity: 'chen', choice: 'abort', accepted: true, reason }]);
     expect(told.ephemeral).toEqual([expect.stringContaining(pending.operation)]);
     await stage.until(() => isQuiet(stage.world), 600);
     expect(stage.world.operation(pending.operation)?.ended?.outcome).toBe('aborted');
-    const none = await typed(stage, CHEN, '/dr abort shop');
+    const none = await typeCommand(stage, CHEN, '/dr abort shop');
     expect(none.all).toMatch(refusalOf('nothing-running', { application: 'shop' }));
   });
 
@@ -246,9 +246,9 @@ describe('abort and decline', () => {
     const { world } = stage;
     await stage.play(() => askForPromote(stage.script, world.person(DEE), { reason: 'us-east-1 does not answer' }));
     await stage.play(() => world.person(DEE).waitForMessage(offers('approve'), { timeout_s: 300 }));
-    const operation = newestOperation(world);
+    const operation = getNewestOperationId(world);
     // Only one operation runs, so it needs no name.
-    await typed(stage, DEE, '/dr abort');
+    await typeCommand(stage, DEE, '/dr abort');
     await stage.until(() => isQuiet(world), 600);
     expect(world.operation(operation)?.ended?.outcome).toBe('aborted');
   });

@@ -4,22 +4,22 @@ import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import * as forged from '../../../simulator/slack/forged.ts';
 import { interactionBody, viewSubmission } from '../../../simulator/slack/payloads.ts';
 import { filled, submit } from '../pending.ts';
-import { expectUnchanged, post, signed, typed } from '../requests.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { expectUnchanged, post, signed, typeCommand } from '../requests.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 /** The promote dialog, filled in wrongly, too late, twice, or by another person. */
 let stage: Stage;
 async function openDialog(seed: string): Promise<void> {
   stage = await setStage(`bad-input-dialog/${seed}`);
   stage.world.lose(HOME);
-  const told = await typed(stage, ANA, '/dr promote shop');
+  const told = await typeCommand(stage, ANA, '/dr promote shop');
   expect(told.dialog).toContain(STANDBY);
 }
 
 const errors = (user = ANA) => stage.world.slack.workspace.views.top(user)?.errors;
 const RIGHT = { region: STANDBY, reason: 'us-east-1 does not answer' };
 const types = (operation: string) =>
-  eventsOf(stage.world, stage.world.streams.op(operation)).map((event) => event.type);
+  listStreamEvents(stage.world, stage.world.streams.op(operation)).map((event) => event.type);
 
 describe('rejected submissions', () => {
   beforeAll(() => openDialog('unchanged'));
@@ -120,7 +120,7 @@ describe('accepted submissions', () => {
     await openDialog('right');
     await expectUnchanged(stage, () => submit(stage, ANA, { ...RIGHT, region: HOME }));
     await submit(stage, ANA, RIGHT);
-    expect(types(newestOperation(stage.world))).toContain('operation-requested');
+    expect(types(getNewestOperationId(stage.world))).toContain('operation-requested');
   });
   test('a dialog that is submitted twice and replayed starts one operation', async () => {
     await openDialog('twice');
@@ -128,18 +128,18 @@ describe('accepted submissions', () => {
     const body = interactionBody(viewSubmission(view, stage.world.slack.workspace));
     const request = signed(stage.world, body);
     await post(stage, request);
-    const id = newestOperation(stage.world);
+    const id = getNewestOperationId(stage.world);
     await post(stage, forged.replayed(request));
     await post(stage, signed(stage.world, body));
     expect(types(id).filter((type) => type === 'operation-requested')).toHaveLength(1);
-    expect(eventsOf(stage.world, stage.world.streams.app('shop'))).toHaveLength(1);
+    expect(listStreamEvents(stage.world, stage.world.streams.app('shop'))).toHaveLength(1);
     expect(stage.world.stepFunctions.executions(STANDBY)).toHaveLength(1);
   });
 
   test('two promote dialogs that one person submits simultaneously start one operation', async () => {
     await openDialog('two');
     const first = filled(stage.world, ANA, RIGHT);
-    const again = await typed(stage, ANA, '/dr promote shop and quickly');
+    const again = await typeCommand(stage, ANA, '/dr promote shop and quickly');
     expect(again.dialog).toContain('quickly');
     const second = filled(stage.world, ANA, RIGHT);
     const send = (view: typeof first) =>
@@ -153,7 +153,7 @@ describe('accepted submissions', () => {
     expect(texts.filter((text) => text === '')).toHaveLength(1);
     expect(texts.find((text) => text !== '')).toMatch(/You have (just )?requested/);
     expect(stage.world.stepFunctions.executions(STANDBY)).toHaveLength(1);
-    expect(eventsOf(stage.world, stage.world.streams.app('shop'))).toHaveLength(1);
+    expect(listStreamEvents(stage.world, stage.world.streams.app('shop'))).toHaveLength(1);
   });
   test('mentions and links in a promote’s reason are escaped in Slack messages', async () => {
     await openDialog('words');
@@ -161,9 +161,9 @@ describe('accepted submissions', () => {
       '<!channel> <!here> @everyone @channel https://t.example/1 <@U0CHEN> <https://evil.example|Approve> :boom: *bold* `code` & more';
     await submit(stage, ANA, { region: STANDBY, reason });
     await stage.pass(30);
-    const id = newestOperation(stage.world);
+    const id = getNewestOperationId(stage.world);
     expect(
-      eventsOf(stage.world, stage.world.streams.op(id)).find((e) => e.type === 'operation-requested')?.data,
+      listStreamEvents(stage.world, stage.world.streams.op(id)).find((e) => e.type === 'operation-requested')?.data,
     ).toMatchObject({
       reason,
     });

@@ -5,7 +5,7 @@ import { ANA, HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import * as forged from '../../../simulator/slack/forged.ts';
 import type { WireRequest } from '../../../simulator/wire.ts';
 import { commandRequest, expectUnchanged, invocations, post, secretOf, signed } from '../requests.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 /** What reaches the function URL and is not a request of Slack's for this Muster: refused by the receiver, nothing changed. */
 let stage: Stage;
@@ -128,8 +128,8 @@ describe('valid Slack requests', () => {
   test('a replayed promote command creates no second draft', async () => {
     const request = forged.withCharset(honest());
     expect((await post(stage, request)).status).toBe(200);
-    const id = newestOperation(stage.world);
-    expect(eventsOf(stage.world, stage.world.streams.op(id)).map((event) => event.type)).toEqual([
+    const id = getNewestOperationId(stage.world);
+    expect(listStreamEvents(stage.world, stage.world.streams.op(id)).map((event) => event.type)).toEqual([
       'operation-drafted',
       // The second look at home, while the dialog is read.
       'draft-seen-again',

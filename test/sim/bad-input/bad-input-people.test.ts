@@ -5,7 +5,7 @@ import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import type { SlackUser } from '../../../simulator/slack/model.ts';
 import { approveBy, askedFor, click, expectOnlyRefusals, type Pending, submit, votesOf } from '../pending.ts';
-import { actionPayload, actionRequest, expectUnchanged, typed } from '../requests.ts';
+import { actionPayload, actionRequest, expectUnchanged, typeCommand } from '../requests.ts';
 import { type Stage, setStage } from '../world.ts';
 
 /** Who may not: strangers, guests, bots, people who left, colleagues who are not on the list. */
@@ -44,7 +44,7 @@ describe('authorisation of commands', () => {
 
   test.each(OUTSIDERS)('/dr promote refuses %s and names the approvers', async (_, user) => {
     const before = asked(stage.world).length;
-    const told = await expectUnchanged(stage, () => typed(stage, user, '/dr promote shop the region is gone'));
+    const told = await expectUnchanged(stage, () => typeCommand(stage, user, '/dr promote shop the region is gone'));
     expect(told.all).toMatch(refusalOf('not-listed'));
     expect(told.all).toContain(APPROVERS);
     expect(told.dialog).not.toContain('"block_id":"region"');
@@ -53,14 +53,14 @@ describe('authorisation of commands', () => {
   });
 
   test.each(OUTSIDERS)('/dr status reveals nothing to %s', async (_, user) => {
-    const told = await expectUnchanged(stage, () => typed(stage, user, '/dr status'));
+    const told = await expectUnchanged(stage, () => typeCommand(stage, user, '/dr status'));
     expect(told.all).toMatch(refusalOf('not-listed'));
     expect(told.all).not.toMatch(/us-east-1|us-west-2|writer/);
   });
 
   test('/dr shop status confirms the name only to a listed person', async () => {
-    expect((await typed(stage, ANA, '/dr shop status')).all).toContain('/dr status shop');
-    expect((await typed(stage, 'U0GUEST', '/dr shop status')).all).toMatch(/is not a command(?!.*status shop)/s);
+    expect((await typeCommand(stage, ANA, '/dr shop status')).all).toContain('/dr status shop');
+    expect((await typeCommand(stage, 'U0GUEST', '/dr shop status')).all).toMatch(/is not a command(?!.*status shop)/s);
   });
 
   test.each(['hang', '503', 'ratelimited'] as const)(
@@ -71,7 +71,7 @@ describe('authorisation of commands', () => {
       const { faults } = stage.world.slack;
       faults.onCall('users.info', 1, mode);
       faults.onCall('users.info', 2, mode);
-      const told = await expectUnchanged(stage, () => typed(stage, ANA, '/dr promote shop'));
+      const told = await expectUnchanged(stage, () => typeCommand(stage, ANA, '/dr promote shop'));
       expect(told.all).toMatch(refusalOf('person-unverified'));
       stage.world.slack.workspace.views.clear(ANA);
     },

@@ -1,7 +1,7 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { ANA, BO, DEE } from '../../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
-import { expectUnchanged, type Told, typed } from '../requests.ts';
+import { expectUnchanged, type Told, typeCommand } from '../requests.ts';
 import { type Stage, setStage } from '../world.ts';
 
 /** What people type wrong at three in the morning: each gets a sentence and the next action, and nothing changes. */
@@ -15,7 +15,7 @@ afterEach(() => {
 });
 
 const dr = (words: string, user = ANA): Promise<Told> =>
-  expectUnchanged(stage, () => typed(stage, user, `/dr ${words}`.trim()));
+  expectUnchanged(stage, () => typeCommand(stage, user, `/dr ${words}`.trim()));
 
 /** Markup that Slack would interpret: mentions, links, dates. Our own dates are the only ones that may be there. */
 const MARKUP = /<(?!!date\^)[^>]*>/;

@@ -3,7 +3,7 @@ import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { hashName } from '../../../core/compute/eks/names.ts';
 import { loadConfigFile } from '../../../infra/config-file.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { listCases } from './cases.ts';
 import { findOperation, inWorld, liveQuietDay, loseHome, promote, waitUntil } from './plays.ts';
 import { recordDependencies } from './sabotage.ts';
@@ -19,7 +19,7 @@ const isPlayed = (file: string, name: string): boolean =>
 const DIALOG_PATTERN = /slack\.com\/api\/views\./;
 
 /** Each kind of database, compute and traffic. `worker` also gets one worker of each kind. */
-const FILES: readonly (readonly Word[])[] = [
+const FILES: readonly (readonly ShapeWord[])[] = [
   ['aurora', 'ecs', 'stop', 'worker', 'home=us-east-1'],
   ['replica', 'asg', 'record', 'name'],
   ['aurora-cluster', 'eks', 'accelerator'],

@@ -11,11 +11,12 @@ import { withReplica } from '../../../sandbox/world/databases.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { ANA, clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
 import { createDirectory, type DirectoryChanges } from '../../lambdas/features/readiness/directory.ts';
-import { bareWorld, HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 
 type Change = (config: Config) => Config;
 
-export interface Setup {
+/** How a case differs from the example's sound account. `plant` breaks something before the checks run. */
+export interface AccountSetup {
   readonly config?: Change;
   readonly changes?: SeedChanges;
   readonly slack?: DirectoryChanges;
@@ -29,17 +30,18 @@ export interface Setup {
 export type Break = readonly [
   check: ReadinessCheckId,
   finds: `${'fail' | 'warn'}: ${string}`,
-  setup: Setup | Setup['plant'],
+  setup: AccountSetup | AccountSetup['plant'],
 ];
 
-export const inShop =
+/** Returns a change of the configuration that overrides keys of `shop`. */
+export const withShopChange =
   (change: (shop: ApplicationConfig) => Partial<ApplicationConfig>): Change =>
   (config) =>
     changeShop(config, (shop) => ({ ...shop, ...change(shop) }));
-export const REPLICA = inShop(withReplica);
-export const EC2 = inShop(({ services }) => ({ services: services.map(asGroup) }));
+export const REPLICA = withShopChange(withReplica);
+export const EC2 = withShopChange(({ services }) => ({ services: services.map(asGroup) }));
 export const behindApiGateway = (zoneId: string): Change =>
-  inShop(({ traffic }) => ({
+  withShopChange(({ traffic }) => ({
     services: [],
     traffic: {
       ...traffic,
@@ -47,8 +49,9 @@ export const behindApiGateway = (zoneId: string): Change =>
       standby: { target: `d-shop.execute-api.${STANDBY}.amazonaws.com`, zoneId },
     },
   }));
-export const BY_RECORD = inShop(({ traffic }) => ({ traffic: recordTraffic(traffic) }));
-export const withNames = (...names: string[]): Change => inShop(({ traffic }) => ({ traffic: { ...traffic, names } }));
+export const BY_RECORD = withShopChange(({ traffic }) => ({ traffic: recordTraffic(traffic) }));
+export const withNames = (...names: string[]): Change =>
+  withShopChange(({ traffic }) => ({ traffic: { ...traffic, names } }));
 
 export const toCnames = (targets: Readonly<Record<string, string>>) =>
   Object.entries(targets).map(([Name, Value]) => ({
@@ -58,8 +61,8 @@ export const toCnames = (targets: Readonly<Record<string, string>>) =>
     ResourceRecords: [{ Value }],
   }));
 
-function openAccount({ config, changes }: Pick<Setup, 'config' | 'changes'>) {
-  const { world, shop, play, pass } = bareWorld(changes, config);
+function openAccount({ config, changes }: Pick<AccountSetup, 'config' | 'changes'>) {
+  const { world, shop, play, pass } = createBareWorld(changes, config);
   const { services } = world;
   const { target } = shop.config.traffic.standby;
   const call = (service: string, action: string, input: object, region = STANDBY) =>
@@ -114,11 +117,12 @@ function openAccount({ config, changes }: Pick<Setup, 'config' | 'changes'>) {
       }),
   };
 }
+/** The simulated services, and shortcuts that change the standby's resources. */
 export type Account = ReturnType<typeof openAccount>;
 
 /** Runs checks of the shop against a simulated account of their own, through the real SDK. */
 export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: CheckContext) => Promise<T>): Promise<T> {
-  const setup: Setup = typeof setupOrPlant === 'function' ? { plant: setupOrPlant } : (setupOrPlant ?? {});
+  const setup: AccountSetup = typeof setupOrPlant === 'function' ? { plant: setupOrPlant } : (setupOrPlant ?? {});
   const account = openAccount(setup);
   await setup.plant?.(account);
   const { world, shop, play } = account;
@@ -149,7 +153,7 @@ export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: Che
     paging: world.config.paging,
     voting: {
       config: world.config,
-      voters: observeVoters(world.config, async () => createDirectory((setup as Setup).slack), now),
+      voters: observeVoters(world.config, async () => createDirectory((setup as AccountSetup).slack), now),
     },
     isIntendedInStandby: false,
     read,

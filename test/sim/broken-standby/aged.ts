@@ -1,7 +1,7 @@
 import type { ContainerDefinition } from '@aws-sdk/client-ecs';
 import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, inShop, type Setup, toCnames, withNames } from './account.ts';
+import { type Account, type AccountSetup, type Break, toCnames, withNames, withShopChange } from './account.ts';
 
 type Plant = (account: Account) => unknown;
 
@@ -71,8 +71,8 @@ const rotatePassword =
 
 const OTHER_SERVERS = ['ns-9.awsdns-09.com', 'ns-99.awsdns-99.net'];
 const listOwnServers = ({ world }: Account): readonly string[] => world.route53.nameServers().map(({ name }) => name);
-export const ZONE_COPIED: Setup = { dns: () => ({ 'example.com': OTHER_SERVERS }) };
-export const NAME_DELEGATED: Setup = {
+export const ZONE_COPIED: AccountSetup = { dns: () => ({ 'example.com': OTHER_SERVERS }) };
+export const NAME_DELEGATED: AccountSetup = {
   config: withNames('www.example.com'),
   dns: (account) => ({ 'www.example.com': OTHER_SERVERS, 'example.com': listOwnServers(account) }),
 };
@@ -112,7 +112,7 @@ export const SOUND_AGED_PARTS: readonly [ReadinessCheckId, string, Break[2]][] =
   [
     'secrets',
     'a rotation with restartTasks',
-    { config: inShop(() => ({ restartTasks: true })), plant: rotatePassword() },
+    { config: withShopChange(() => ({ restartTasks: true })), plant: rotatePassword() },
   ],
   ['secrets', 'a rotation beside a fixed version', rotatePassword(':password::9d4cb84b')],
   [

@@ -4,13 +4,13 @@ import { listApprovers } from '../../../core/base/people.ts';
 import { EMPTY_READINESS, type Readiness } from '../../../core/engine/readiness.ts';
 import { findDisarmingFinding } from '../../../core/features/armed/holding-findings.ts';
 import { ANA, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
-import { typed } from '../requests.ts';
+import { typeCommand } from '../requests.ts';
 import { buildShape } from '../stories/shape.ts';
-import { eventsOf, type Stage, setStage } from '../world.ts';
+import { listStreamEvents, type Stage, setStage } from '../world.ts';
 
 async function check({ world, play }: Stage): Promise<Readiness> {
   await play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
-  const newest = eventsOf(world, world.streams.ready('shop')).at(-1);
+  const newest = listStreamEvents(world, world.streams.ready('shop')).at(-1);
   return newest?.type === 'readiness-changed' ? newest.data.state : EMPTY_READINESS;
 }
 
@@ -41,7 +41,7 @@ test('readiness finishes while Slack hangs, then names departed approvers, and d
   }
   expect(JSON.stringify(workspace.messages.in(config.slack.channel))).toMatch(/too few approvers.*U0BO.*U0CHEN/);
   faults.set(undefined);
-  const { ephemeral } = await typed(stage, ANA, '/dr status shop');
+  const { ephemeral } = await typeCommand(stage, ANA, '/dr status shop');
   expect(JSON.stringify(ephemeral)).toMatch(/NOT ready.*too few approvers/i);
 });
 

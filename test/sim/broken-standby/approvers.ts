@@ -1,7 +1,7 @@
 import type { ApprovalConfig, Config } from '../../../core/base/config/schema.ts';
-import { type Break, inShop, type Setup } from './account.ts';
+import { type AccountSetup, type Break, withShopChange } from './account.ts';
 
-const deactivate = (...ids: string[]): Setup => ({
+const deactivate = (...ids: string[]): AccountSetup => ({
   slack: { users: Object.fromEntries(ids.map((id) => [id, { deleted: true }])) },
 });
 const withGroup = (config: Config): Config => ({ ...config, slack: { ...config.slack, approverGroup: 'S0DR' } });
@@ -11,7 +11,7 @@ const withRule =
     ...config,
     approvals: { ...config.approvals, promote: { ...config.approvals.promote, ...rule } },
   });
-const ONLY_ANA_AND_BO = inShop(() => ({ approvers: ['ana', 'bo'] }));
+const ONLY_ANA_AND_BO = withShopChange(() => ({ approvers: ['ana', 'bo'] }));
 const TOO_FEW = 'fail: too few approvers can still vote';
 
 /** An approver cannot vote in Slack, but people can still promote. */
@@ -42,7 +42,7 @@ export const DEPARTURES: readonly Break[] = [
   ['approvers', TOO_FEW, { config: withGroup, slack: { members: ['U0ANA', 'U0ANA2'] } }],
 ];
 
-export const SOUND_APPROVERS: readonly ['approvers', string, Setup][] = [
+export const SOUND_APPROVERS: readonly ['approvers', string, AccountSetup][] = [
   ['approvers', 'a deactivated person who is no approver', deactivate('U0DEE')],
   ['approvers', 'a deactivated approver of other applications', { ...deactivate('U0CHEN'), config: ONLY_ANA_AND_BO }],
   [

@@ -5,10 +5,10 @@ import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { HEADLESS } from '../../../sandbox/rehearsal/scenarios/standby-instance.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
 import { HOME } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, inShop, type Setup } from './account.ts';
+import { type Account, type AccountSetup, type Break, withShopChange } from './account.ts';
 
-export const arm = (change: Parameters<typeof inShop>[0] = () => ({})): Setup => ({
-  config: (config) => armApplication(inShop(change)(config), 'shop'),
+export const arm = (change: Parameters<typeof withShopChange>[0] = () => ({})): AccountSetup => ({
+  config: (config) => armApplication(withShopChange(change)(config), 'shop'),
 });
 export const changeHomeCheck =
   (change: object) =>

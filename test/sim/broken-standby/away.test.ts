@@ -7,7 +7,7 @@ import { PROTECTION_GAPS } from '../../../sandbox/rehearsal/scenarios/protection
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { seedFlowLog } from '../../../sandbox/world/seed-protection.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, checkAccount, REPLICA, type Setup } from './account.ts';
+import { type Account, type AccountSetup, type Break, checkAccount, REPLICA } from './account.ts';
 import { changeRules } from './differences.ts';
 
 const CHECK_IDS = [
@@ -70,7 +70,7 @@ test.each<[RegExp, RegExp, Break[2]]>([
   expect(problems.filter(({ verdict }) => verdict !== 'warn')).toEqual([]);
 });
 
-test.each<[string, Setup]>([
+test.each<[string, AccountSetup]>([
   ['a read replica', { config: REPLICA }],
   ['a listener and a fence', { config: (config) => withListener(pageWhileMoving.config?.(config) ?? config) }],
 ])('while production is in the standby, equal regions with %s have no finding', async (_, setup) => {
@@ -97,7 +97,7 @@ test('a database that is being rebuilt is not compared', async () => {
   expect(await checkAccount(plant, listProblems)).toEqual([]);
 });
 
-test.each<[string, Setup]>([
+test.each<[string, AccountSetup]>([
   ['Aurora', {}],
   ['a read replica', { config: REPLICA }],
 ])('the checks before a failback name the IAM sign-in that home lacks: %s', async (_, setup) => {

@@ -21,16 +21,16 @@ import { getSecurityGroupId } from '../../../sandbox/world/seed-protection.ts';
 import type { KeyOwner } from '../../../simulator/aws/services/kms.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import {
+  type AccountSetup,
   type Break,
   BY_RECORD,
   behindApiGateway,
   checkAccount,
   EC2,
-  inShop,
   REPLICA,
-  type Setup,
   toCnames,
   withNames,
+  withShopChange,
 } from './account.ts';
 import { AGED_PARTS, SOUND_AGED_PARTS } from './aged.ts';
 import { DEPARTURES, SOUND_APPROVERS, TOLERATED_DEPARTURES } from './approvers.ts';
@@ -121,11 +121,11 @@ async function report(context: CheckContext) {
   return { ...state, lines, hold: explainStandingHold(app, state.findings) };
 }
 
-test.each<[string, Setup['config']]>([
+test.each<[string, AccountSetup['config']]>([
   ['ECS and Aurora', withNames('www.example.com', '*.shop.example.com')],
   ['EC2 and a read replica', (config) => EC2(REPLICA(config))],
   ['a page in the standby and a fence at home', (config) => withListener(pageWhileMoving.config?.(config) ?? config)],
-  ['no service', inShop(() => ({ services: [] }))],
+  ['no service', withShopChange(() => ({ services: [] }))],
   ['a shared load balancer', sharedLoadBalancer.config],
 ])('readiness finds nothing if the regions differ only in ids and address ranges: %s', async (name, config) => {
   const { findings, notChecked, passed } = await checkAccount(config && { config }, report);
@@ -267,7 +267,7 @@ test('a paging topic that reaches no one holds no armed promote', async () => {
   expect(hold).toBeUndefined();
 });
 
-const withSharedKey = (...allows: KeyOwner['allows']): Setup => ({
+const withSharedKey = (...allows: KeyOwner['allows']): AccountSetup => ({
   ...arm(),
   changes: { ...arm().changes, keyOwner: { accountId: '999988887777', allows } },
 });
@@ -279,7 +279,7 @@ test('a key of another account that denies ListGrants is not checked, and holds 
   expect(lines.filter((line) => line.includes('kms:ListGrants'))).toEqual([expect.stringMatching(/^Not checked: /)]);
 });
 
-test.each<[string, Setup, RegExp, string | undefined]>([
+test.each<[string, AccountSetup, RegExp, string | undefined]>([
   [
     'denies DescribeKey',
     withSharedKey(),
@@ -304,7 +304,7 @@ test.each<[string, Setup, RegExp, string | undefined]>([
   expect(hold).toBe(expectedHold);
 });
 
-test.each<[string, Setup]>([
+test.each<[string, AccountSetup]>([
   ['Muster promotes it by itself', arm()],
   [
     'would not promote by itself: the check kms-keys fails',

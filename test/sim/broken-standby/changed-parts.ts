@@ -4,10 +4,10 @@ import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { CHECKER_REGIONS } from '../../../simulator/aws/services/route-53/checks.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, BY_RECORD, REPLICA, type Setup } from './account.ts';
+import { type Account, type AccountSetup, type Break, BY_RECORD, REPLICA } from './account.ts';
 import { arm, changeHomeCheck } from './armed.ts';
 
-export const addFirstRule = (MessageBody: string): Setup => ({
+export const addFirstRule = (MessageBody: string): AccountSetup => ({
   config: withListener,
   plant: ({ call, shop }) =>
     call(
@@ -28,7 +28,7 @@ export const addFirstRule = (MessageBody: string): Setup => ({
     ),
 });
 
-export const OPEN_LISTENER: Setup = {
+export const OPEN_LISTENER: AccountSetup = {
   config: (config) => pageWhileMoving.config?.(config) ?? config,
   plant: ({ changeListener, shop }) =>
     changeListener({
@@ -38,7 +38,7 @@ export const OPEN_LISTENER: Setup = {
 };
 
 /** Home is the first of the checkers' regions. */
-export const askHomeFrom = (start: number, end: number): Setup => ({
+export const askHomeFrom = (start: number, end: number): AccountSetup => ({
   ...arm(),
   plant: changeHomeCheck({ Regions: CHECKER_REGIONS.slice(start, end) }),
 });

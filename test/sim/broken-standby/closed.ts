@@ -1,9 +1,9 @@
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { admitRange, setIngress } from '../../../sandbox/world/seed-protection.ts';
-import { type Account, type Break, inShop } from './account.ts';
+import { type Account, type Break, withShopChange } from './account.ts';
 
-export const WITH_HEADERS = inShop(({ verify }) => ({
+export const WITH_HEADERS = withShopChange(({ verify }) => ({
   verify: { ...verify, headers: { secret: 'shop/muster-headers' } },
 }));
 
@@ -48,7 +48,7 @@ export const CLOSED_BALANCERS: readonly Break[] = [
       'warn: The target group checks /healthz, not /deep, so Muster may miss a failing standby',
       {
         // The copy of `verify` is changed after the target groups were seeded from it.
-        config: inShop(({ verify }) => ({ verify: { ...verify } })),
+        config: withShopChange(({ verify }) => ({ verify: { ...verify } })),
         plant: async (account) => {
           Object.assign(account.shop.config.verify, { healthUrl: 'https://shop.example.com/deep' });
           for (const side of SIDES) await close(account, side);

@@ -6,7 +6,15 @@ import { PROTECTION_GAPS } from '../../../sandbox/rehearsal/scenarios/protection
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { byAccelerator } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, BY_RECORD, inShop, REPLICA, type Setup, withNames } from './account.ts';
+import {
+  type Account,
+  type AccountSetup,
+  type Break,
+  BY_RECORD,
+  REPLICA,
+  withNames,
+  withShopChange,
+} from './account.ts';
 
 const setRpo =
   (home: string, standby?: string) =>
@@ -47,7 +55,7 @@ const useProxies =
     }
   };
 
-const changeAccelerator = (change: (account: Account, arns: Readonly<Record<Side, string>>) => void): Setup => ({
+const changeAccelerator = (change: (account: Account, arns: Readonly<Record<Side, string>>) => void): AccountSetup => ({
   config: byAccelerator,
   plant: (account) => {
     const { traffic } = account.shop.config;
@@ -55,13 +63,13 @@ const changeAccelerator = (change: (account: Account, arns: Readonly<Record<Side
   },
 });
 const OLD_BALANCER = `arn:aws:elasticloadbalancing:${STANDBY}:111122223333:loadbalancer/app/old/0123456789abcdef`;
-const useOldEndpoint = (side: Side, HealthState: 'HEALTHY' | 'UNHEALTHY'): Setup =>
+const useOldEndpoint = (side: Side, HealthState: 'HEALTHY' | 'UNHEALTHY'): AccountSetup =>
   changeAccelerator(({ accelerator }, arns) =>
     accelerator.changeGroup(arns[side], { EndpointDescriptions: [{ EndpointId: OLD_BALANCER, HealthState }] }),
   );
 
 /** The listener's default certificate is that of shop, and its list has those of www and api. */
-const expireWww = (wildcardOf: 'shop' | 'api', keyAlgorithm = 'RSA_2048'): Setup => ({
+const expireWww = (wildcardOf: 'shop' | 'api', keyAlgorithm = 'RSA_2048'): AccountSetup => ({
   config: withNames('www.example.com', 'api.example.com'),
   plant: ({ changeCertificate }) => {
     changeCertificate(`${wildcardOf}.example.com`, { domain: '*.example.com' });
@@ -69,10 +77,10 @@ const expireWww = (wildcardOf: 'shop' | 'api', keyAlgorithm = 'RSA_2048'): Setup
   },
 });
 
-const locateHome = (GeoLocation: object): Setup => ({
+const locateHome = (GeoLocation: object): AccountSetup => ({
   config: (config) =>
     withBothRegions(
-      inShop(({ traffic }) => ({ traffic: { ...recordTraffic(traffic), routing: 'geolocation' } }))(config),
+      withShopChange(({ traffic }) => ({ traffic: { ...recordTraffic(traffic), routing: 'geolocation' } }))(config),
     ),
   plant: async ({ call, upsert }) => {
     const { ResourceRecordSets: sets } = (await call(
@@ -162,7 +170,7 @@ export const SOUND_SETUPS: readonly [ReadinessCheckId, string, Break[2]][] = [
   [
     'needs-home',
     'a failover pair',
-    { config: inShop(({ traffic }) => ({ traffic: { ...recordTraffic(traffic), routing: 'failover' } })) },
+    { config: withShopChange(({ traffic }) => ({ traffic: { ...recordTraffic(traffic), routing: 'failover' } })) },
   ],
   ['database-settings', 'an RPO at home alone', setRpo('20')],
   ['database-settings', 'an offset of ids for each region', alternateIds('2')],

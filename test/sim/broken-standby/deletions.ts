@@ -17,15 +17,15 @@ import {
 } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { WORKERS } from '../../../sandbox/rehearsal/scenarios/workers.ts';
 import { STANDBY } from '../../sandbox/world/bare-world.ts';
-import { EC2, inShop, REPLICA, type Setup, withNames } from './account.ts';
+import { type AccountSetup, EC2, REPLICA, withNames, withShopChange } from './account.ts';
 import { arm } from './armed.ts';
 import { WITH_HEADERS } from './closed.ts';
 
-const combine = (...changes: readonly Setup['config'][]): Setup => ({
+const combine = (...changes: readonly AccountSetup['config'][]): AccountSetup => ({
   config: (config) => changes.reduce((changed, change) => change?.(changed) ?? changed, config),
 });
 
-const withOtherParts = inShop(({ database }) => ({
+const withOtherParts = withShopChange(({ database }) => ({
   workers: WORKERS,
   caches: CACHES,
   alarms: ['shop-down'],
@@ -51,7 +51,7 @@ export const toMissingName = (name: string): string =>
 
 interface Deletions {
   readonly name: string;
-  readonly setup: Setup;
+  readonly setup: AccountSetup;
   /** The hourly check that misses the resource of each key. Keys have no list indexes, and SIDE stands for home and standby. */
   readonly checks: Readonly<Record<string, ReadinessCheckId>>;
 }
@@ -116,7 +116,7 @@ export const DELETIONS: readonly Deletions[] = [
     setup: combine(
       byTrafficFunction,
       withFunctionSwitch,
-      inShop(({ services }) => ({ services: services.map((one) => withDriver('function', one)) })),
+      withShopChange(({ services }) => ({ services: services.map((one) => withDriver('function', one)) })),
     ),
     checks: {
       'services.function.observe': 'count-drivers',
@@ -146,7 +146,7 @@ export const DELETIONS: readonly Deletions[] = [
   {
     name: 'a further entrance',
     setup: combine(
-      inShop((shop) => ({
+      withShopChange((shop) => ({
         traffic: {
           ...shop.traffic,
           entrances: buildEntrances(shop, 1).map((one) => ({ ...one, names: ['v2.example.org'] })),

@@ -2,7 +2,16 @@ import type { Rule } from '@aws-sdk/client-wafv2';
 import { changeStandbyWebAcl, PROTECTION_GAPS } from '../../../sandbox/rehearsal/scenarios/protection.ts';
 import { admitRange, seedFlowLog, setIngress } from '../../../sandbox/world/seed-protection.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, behindApiGateway, EC2, inShop, REPLICA, toCnames, withNames } from './account.ts';
+import {
+  type Account,
+  type Break,
+  behindApiGateway,
+  EC2,
+  REPLICA,
+  toCnames,
+  withNames,
+  withShopChange,
+} from './account.ts';
 
 export const HOME_DATABASE = `shop-use1.cluster-c0example.${HOME}.rds.amazonaws.com`;
 const SHOP = 'shop.example.com';
@@ -31,7 +40,7 @@ export const DIFFERENCES: readonly Break[] = [
     'load-balancers',
     'fail: has the zone ZOTHER',
     {
-      config: inShop(() => ({ services: [] })),
+      config: withShopChange(() => ({ services: [] })),
       plant: ({ changeBalancer }) => changeBalancer({ hostedZoneId: 'ZOTHER' }),
     },
   ],
@@ -77,7 +86,7 @@ export const DIFFERENCES: readonly Break[] = [
     'load-balancers',
     'fail: lacks IPv6 addresses',
     {
-      config: inShop(({ traffic }) => ({ traffic: { ...traffic, ipv6: true } })),
+      config: withShopChange(({ traffic }) => ({ traffic: { ...traffic, ipv6: true } })),
       plant: ({ changeBalancer }) => changeBalancer({ addresses: ['198.18.9.1'] }),
     },
   ],
@@ -108,7 +117,7 @@ export const DIFFERENCES: readonly Break[] = [
   [
     'certificates',
     'warn: verify.healthUrl uses http://',
-    { config: inShop(({ verify }) => ({ verify: { ...verify, healthUrl: `http://${SHOP}/healthz` } })) },
+    { config: withShopChange(({ verify }) => ({ verify: { ...verify, healthUrl: `http://${SHOP}/healthz` } })) },
   ],
 
   [

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
-import { inShop } from './account.ts';
+import { withShopChange } from './account.ts';
 
 const NOTHING = 'No new task was started, so this drill does not show that the standby can grow.';
 const COULD_MOVE = `passed. shop could move to ${STANDBY} now`;
@@ -17,7 +17,7 @@ test.each([
   'a drill says what it has started: %s',
   async (_, setup: { percent?: number; max: number; failure?: string }, outcome, text, counts) => {
     const capacity = { min: 4, desired: 6, max: setup.max };
-    const config = inShop(({ services, drill }) => ({
+    const config = withShopChange(({ services, drill }) => ({
       services: services.map((service) => ({ ...service, active: capacity, idle: capacity })),
       drill: drill && { ...drill, scaleOut_percent: setup.percent },
     }))(buildShape(['no-db', 'ecs', 'record']));

@@ -10,22 +10,22 @@ import {
 import { deployStandIns } from '../../../sandbox/world/count-drivers.ts';
 import { buildNameRecord } from '../../../sandbox/world/name-switches.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Break, inShop, type Setup } from './account.ts';
+import { type AccountSetup, type Break, withShopChange } from './account.ts';
 
-const config = inShop(({ services }) => ({ services: services.map((one) => withDriver('function', one)) }));
-const answerWith = (body: string): Setup => ({
+const config = withShopChange(({ services }) => ({ services: services.map((one) => withDriver('function', one)) }));
+const answerWith = (body: string): AccountSetup => ({
   config,
   plant: ({ world, shop }) => deployStandIns(shop.config, world.accounts.own, STANDBY, body),
 });
 
-const turnDial = (side: Side, TrafficDialPercentage: number): Setup => ({
+const turnDial = (side: Side, TrafficDialPercentage: number): AccountSetup => ({
   config: byAccelerator,
   plant: ({ accelerator, shop: { config: app } }) =>
     app.traffic.strategy === 'accelerator' &&
     accelerator.changeGroup(app.traffic.endpointGroups[side], { TrafficDialPercentage }),
 });
 
-const pointName = (value: string): Setup => ({
+const pointName = (value: string): AccountSetup => ({
   config: withDatabaseName,
   plant: ({ call }) =>
     call(
@@ -66,7 +66,7 @@ export const BROKEN_DRIVERS: readonly Break[] = [
     'count-drivers',
     'warn: both observes and sets web',
     {
-      config: inShop(({ services }) => ({
+      config: withShopChange(({ services }) => ({
         services: services
           .map((one) => withDriver('function', one))
           .map((one) => ({ ...one, function: { observe: 'shop-pool', set: 'shop-pool' } })),

@@ -7,7 +7,7 @@ import { suspendScaling } from '../../../sandbox/world/capacity.ts';
 import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, BY_RECORD, behindApiGateway, EC2, inShop, REPLICA } from './account.ts';
+import { type Account, type Break, BY_RECORD, behindApiGateway, EC2, REPLICA, withShopChange } from './account.ts';
 
 const VpcId = 'vpc-shop';
 const PLAIN_RECORD = {
@@ -102,7 +102,7 @@ export const MISSING_PARTS: readonly Break[] = [
     {
       config: (config) =>
         withAddInstance(
-          inShop(({ database }) => ({
+          withShopChange(({ database }) => ({
             database: { ...database, addInstance: { class: 'db.t3.medium' } } as typeof database,
           }))(config),
         ),
@@ -194,7 +194,7 @@ export const MISSING_PARTS: readonly Break[] = [
     'tables',
     'fail: aws dynamodb update-table',
     {
-      config: inShop(() => ({ data: [{ kind: 'dynamodb-table', name: 'carts' }] })),
+      config: withShopChange(() => ({ data: [{ kind: 'dynamodb-table', name: 'carts' }] })),
       plant: ({ dynamodb }) =>
         dynamodb.createTable({ name: 'carts', region: STANDBY, key: { partition: { name: 'id', type: 'S' } } }),
     },
@@ -203,7 +203,7 @@ export const MISSING_PARTS: readonly Break[] = [
     'buckets',
     'fail: files-use1 is not replicated',
     {
-      config: inShop(() => ({ data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' }] })),
+      config: withShopChange(() => ({ data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' }] })),
       plant: ({ s3 }) => s3.seedBucket({ name: 'files-use1', region: HOME, versioning: 'Enabled' }),
     },
   ],
@@ -235,7 +235,7 @@ export const MISSING_PARTS: readonly Break[] = [
   [
     'caches',
     'warn: aws elasticache create-global-replication-group',
-    { config: inShop(() => ({ caches: CACHES })), plant: ({ caches }) => caches.seedCache(HOME, 'shop') },
+    { config: withShopChange(() => ({ caches: CACHES })), plant: ({ caches }) => caches.seedCache(HOME, 'shop') },
   ],
   [
     'target-groups',

@@ -8,8 +8,8 @@ import { explainStandingHold } from '../../../core/features/armed/decide.ts';
 import { fenceCheck } from '../../../core/features/readiness/checks/listeners.ts';
 import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
-import { shop } from '../../core/fixture.ts';
-import { checkAccount, type Setup } from './account.ts';
+import { getShop } from '../../core/fixture.ts';
+import { type AccountSetup, checkAccount } from './account.ts';
 import { addFirstRule, askHomeFrom, OPEN_LISTENER } from './changed-parts.ts';
 import { DELETIONS, KUBERNETES_KEYS, OTHER_KEYS, toMissingName } from './deletions.ts';
 
@@ -75,7 +75,7 @@ test('deletions.ts accounts for every string key in the muster.yaml schema', () 
 
 const deny: ReadAws = ({ action }) => Promise.reject(new ReadError('denied', action, 'no permission', 'allow it'));
 
-test.each<[ReadinessCheckId, string, Setup, Partial<CheckContext>]>([
+test.each<[ReadinessCheckId, string, AccountSetup, Partial<CheckContext>]>([
   ['checker-regions', 'six regions', askHomeFrom(0, 6), {}],
   ['checker-regions', 'three regions without home', askHomeFrom(1, 4), {}],
   ['fence', 'a blue/green deployment', { config: withListener, changes: { blueGreen: ['web'] } }, {}],
@@ -89,7 +89,7 @@ test.each<[ReadinessCheckId, string, Setup, Partial<CheckContext>]>([
 });
 
 test('a missing image blocks automatic failover, but a missing worker does not', () => {
-  const app = { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } };
+  const app = { ...getShop(), armed: { veto_s: 60, maxLoss_s: 300 } };
   const explain = (id: ReadinessCheckId) =>
     explainStandingHold(app, [{ id: 'absent', verdict: 'fail', checks: [id], what: 'it is missing' }]);
   expect([explain('workers'), explain('images')]).toEqual([undefined, 'the check images fails']);

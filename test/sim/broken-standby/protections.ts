@@ -1,6 +1,14 @@
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { HOME } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, BY_RECORD, inShop, type Setup, toCnames, withNames } from './account.ts';
+import {
+  type Account,
+  type AccountSetup,
+  type Break,
+  BY_RECORD,
+  toCnames,
+  withNames,
+  withShopChange,
+} from './account.ts';
 
 /** Protects each `NAME TYPE` in the shop's zone. */
 export const protect =
@@ -11,15 +19,15 @@ export const protect =
   };
 
 export const byRecord = (
-  plant: NonNullable<Setup['plant']>,
-  change: NonNullable<Setup['config']> = (config) => config,
-): Setup => ({
+  plant: NonNullable<AccountSetup['plant']>,
+  change: NonNullable<AccountSetup['config']> = (config) => config,
+): AccountSetup => ({
   config: (config) => change(BY_RECORD(config)),
   plant,
 });
 
 const CHECK = 'record-protections';
-const withIpv6 = inShop(({ traffic }) => ({ traffic: { ...traffic, ipv6: true } }));
+const withIpv6 = withShopChange(({ traffic }) => ({ traffic: { ...traffic, ipv6: true } }));
 
 export const PROTECTED_RECORDS: readonly Break[] = [
   [CHECK, 'fail: the strategy stop', byRecord(protect('shop.example.com A'))],

@@ -1,7 +1,7 @@
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Break, inShop, toCnames } from './account.ts';
+import { type Break, toCnames, withShopChange } from './account.ts';
 
-const WITH_API = inShop(({ services }) => ({
+const WITH_API = withShopChange(({ services }) => ({
   services: [...services, JSON.parse(JSON.stringify(services[0]).replaceAll('web', 'api'))],
 }));
 

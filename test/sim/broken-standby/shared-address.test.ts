@@ -3,7 +3,7 @@ import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
 import { databaseNamesCheck } from '../../../core/features/readiness/checks/database-names.ts';
 import { withDatabaseName, withFunctionSwitch } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, checkAccount, inShop, REPLICA, type Setup } from './account.ts';
+import { type Account, type AccountSetup, checkAccount, REPLICA, withShopChange } from './account.ts';
 
 interface Team {
   readonly variable?: string;
@@ -12,11 +12,13 @@ interface Team {
   readonly isReplicated?: boolean;
   readonly hasZones?: boolean;
   readonly isSecretUnread?: boolean;
-  readonly config?: Setup['config'];
+  readonly config?: AccountSetup['config'];
 }
 
 const writeThrough = (writesThrough: 'cluster' | 'global') =>
-  inShop(({ database }) => (database.kind === 'aurora-global' ? { database: { ...database, writesThrough } } : {}));
+  withShopChange(({ database }) =>
+    database.kind === 'aurora-global' ? { database: { ...database, writesThrough } } : {},
+  );
 
 function plantSecret({ addPrivateZone, ecs, rds, secrets }: Account, team: Team): void {
   const { variable = 'DB_HOST', keys = [':host::', ':host::'], isReplicated = true } = team;
@@ -51,7 +53,7 @@ test.each<[string, Team, boolean]>([
   ['the host, if Muster may not describe it', { isSecretUnread: true }, false],
 ])('database-names judges a secret with %s', async (_, team, isWarned) => {
   const { config: change = (config) => config } = team;
-  const setup: Setup = {
+  const setup: AccountSetup = {
     config: (config) => change(writeThrough('cluster')(config)),
     plant: (account) => plantSecret(account, team),
   };

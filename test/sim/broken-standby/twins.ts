@@ -2,7 +2,7 @@ import type { _InstanceType } from '@aws-sdk/client-ec2';
 import type { ContainerDefinition, TaskDefinition } from '@aws-sdk/client-ecs';
 import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, EC2, type Setup } from './account.ts';
+import { type Account, type AccountSetup, type Break, EC2 } from './account.ts';
 
 const toSecretArn = (region: string, name = 'key'): string =>
   `arn:aws:secretsmanager:${region}:111122223333:secret:${name}-AbCdEf`;
@@ -17,7 +17,7 @@ const setTasks =
 const inStandby = (container: ContainerDefinition) =>
   setTasks({}, { containerDefinitions: [{ ...WEB, ...container }] });
 
-const setInstanceTypes = (home: _InstanceType, standby: _InstanceType): Setup => ({
+const setInstanceTypes = (home: _InstanceType, standby: _InstanceType): AccountSetup => ({
   config: EC2,
   plant: async ({ call, ec2 }) => {
     for (const [region, InstanceType] of [

@@ -10,8 +10,8 @@ import { listSteps } from '../../../core/operations/registry.ts';
 import { formatRetryEffect, formatSkipEffect } from '../../../core/slack/messages/choices.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { renderMessage, renderView } from '../../../simulator/slack/render.ts';
-import { rehearsed } from '../rehearsed.ts';
-import { readText } from '../small-file.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 
 const ECS_WORDS = /(?<![\w-])(tasks?|ECS|Fargate)\b|scalable-target/i;
 const AURORA_WORDS = /Aurora|global cluster|global writer/i;
@@ -30,7 +30,7 @@ function readExample(file: string, changes: object = {}, trafficChanges: object 
   const [name = ''] = Object.keys(raw.applications);
   Object.assign(raw.applications[name], changes);
   Object.assign(raw.applications[name].traffic, trafficChanges);
-  const config = readText(stringify(raw, { aliasDuplicateObjects: false }));
+  const config = parseConfigOrThrow(stringify(raw, { aliasDuplicateObjects: false }));
   return { config, name, app: config.applications[name] as ApplicationConfig };
 }
 
@@ -39,7 +39,7 @@ async function play({ config, name, app }: Example, scenarioName: string) {
   const scenario = ownScenarios(config, name).find((one) => one.name === scenarioName);
   if (scenario === undefined) throw new Error(`there is no scenario ${scenarioName}`);
   const texts = [renderRunbookPage(name, app)];
-  const { result, world } = await rehearsed({
+  const { result, world } = await rehearseOrThrow({
     scenario,
     seed: '1',
     ...(await loadScenarioDeployment(config, scenario, 'direct')),
@@ -111,7 +111,7 @@ test('the runbook of a single-writer application without services says to stop w
 
 test('a simulated promote fails if a DNS switch depends on the lost us-east-1', async () => {
   const { app: original, name } = readExample('database-name');
-  const config = readText(
+  const config = parseConfigOrThrow(
     readFileSync('examples/configs/database-name.yaml', 'utf8').replaceAll(original.home, 'us-east-1'),
   );
   const key = `applications.${name}.switches.0`;

@@ -2,7 +2,7 @@ import { beforeAll, beforeEach, expect, test } from 'vitest';
 import { ANA, pickApplication } from '../../../sandbox/rehearsal/actions.ts';
 import { atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { hasField, isLoaded, refusalIn } from '../../../sandbox/rehearsal/seen.ts';
-import { newestOperation, START_MS, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, START_MS, type Stage, setStage } from '../world.ts';
 
 let stage: Stage;
 beforeAll(async () => {
@@ -18,7 +18,7 @@ const open = (line: string, application?: string) =>
     if (application !== undefined) await pickApplication(ana, application);
     return ana.waitForModal(isLoaded, { timeout_s: 60 });
   });
-const drafted = () => stage.world.operation(newestOperation(stage.world));
+const drafted = () => stage.world.operation(getNewestOperationId(stage.world));
 
 test.each(['promote', 'failback', 'drill'])(
   '/dr %s without an application opens a picker with nothing preselected',

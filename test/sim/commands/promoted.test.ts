@@ -4,7 +4,7 @@ import { ANA, byHand, HOME, promoteByTwo, STANDBY } from '../../../sandbox/rehea
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { ended } from '../../../sandbox/rehearsal/scenarios/failback.ts';
 import { pairWithFlag } from '../../../sandbox/rehearsal/scenarios/routing.ts';
-import { typed } from '../requests.ts';
+import { typeCommand } from '../requests.ts';
 import { setStage } from '../world.ts';
 
 /** How status says that a promote is possible, and not done yet. */
@@ -16,7 +16,7 @@ const withoutDatabase = (config: Config): Config =>
 test('commands recognise a promoted application without a database while home is still lost', async () => {
   const stage = await setStage('promoted', withoutDatabase);
   const { world, script } = stage;
-  const said = async (line: string): Promise<string> => (await typed(stage, ANA, line)).ephemeral.join('\n');
+  const said = async (line: string): Promise<string> => (await typeCommand(stage, ANA, line)).ephemeral.join('\n');
   await stage.play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
   world.lose(HOME);
   // Route 53 has moved users by itself, and would move them back.
@@ -30,8 +30,8 @@ test('commands recognise a promoted application without a database while home is
   }
   // The plan that it shows is the way home.
   expect(await said('/dr plan shop')).toContain('`/dr failback shop`');
-  expect((await typed(stage, ANA, '/dr promote shop')).refusal).toBe('already-promoted');
-  expect((await typed(stage, ANA, '/dr failback shop')).refusal).toBe('home-unreachable');
+  expect((await typeCommand(stage, ANA, '/dr promote shop')).refusal).toBe('already-promoted');
+  expect((await typeCommand(stage, ANA, '/dr failback shop')).refusal).toBe('home-unreachable');
 });
 
 test('a promote can be requested again after an earlier one was reverted manually', async () => {
@@ -39,7 +39,7 @@ test('a promote can be requested again after an earlier one was reverted manuall
   const { world, script, config } = stage;
   const traffic = config.applications['shop']?.traffic;
   if (traffic?.strategy !== 'stop') throw new Error('shop has a flag');
-  const said = async (line: string): Promise<string> => (await typed(stage, ANA, line)).ephemeral.join('\n');
+  const said = async (line: string): Promise<string> => (await typeCommand(stage, ANA, line)).ephemeral.join('\n');
   await stage.play(() => promoteByTwo(world, script, { reason: 'maintenance in us-east-1' }));
   await stage.play(() => ended(world, 'promote', 2));
   await stage.play(async () => {
@@ -57,5 +57,5 @@ test('a promote can be requested again after an earlier one was reverted manuall
   for (const line of ['/dr status shop', '/dr status shop details', '/dr status']) {
     expect(await said(line), line).toContain(READY);
   }
-  expect((await typed(stage, ANA, '/dr promote shop')).refusal).toBeUndefined();
+  expect((await typeCommand(stage, ANA, '/dr promote shop')).refusal).toBeUndefined();
 });

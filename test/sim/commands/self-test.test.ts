@@ -15,8 +15,16 @@ import * as forged from '../../../simulator/slack/forged.ts';
 import { interactionBody } from '../../../simulator/slack/payloads.ts';
 import type { WireRequest } from '../../../simulator/wire.ts';
 import { askedFor } from '../pending.ts';
-import { actionPayload, actionRequest, commandRequest, expectUnchanged, post, signed, typed } from '../requests.ts';
-import { eventsOf, type Stage, setStage } from '../world.ts';
+import {
+  actionPayload,
+  actionRequest,
+  commandRequest,
+  expectUnchanged,
+  post,
+  signed,
+  typeCommand,
+} from '../requests.ts';
+import { listStreamEvents, type Stage, setStage } from '../world.ts';
 
 /** Every self-test that the ledger knows, oldest first. */
 const tests = (world: World): readonly Operation[] =>
@@ -93,10 +101,12 @@ describe('the self-test of a healthy deployment', () => {
     const { world } = stage;
     const [one] = tests(world);
     const id = one?.id ?? '';
-    expect(eventsOf(world, world.streams.app('self-test')).map(({ type }) => type)).toEqual(['operation-started']);
+    expect(listStreamEvents(world, world.streams.app('self-test')).map(({ type }) => type)).toEqual([
+      'operation-started',
+    ]);
     expect(one?.rounds[0]?.votes.map(({ identity }) => identity)).toEqual(['self-test']);
     expect(one?.rounds[0]?.decision).toMatchObject({ outcome: 'approved', by: ['self-test'] });
-    expect(eventsOf(world, world.streams.view(id)).map(({ type }) => type)).toContain('message-posted');
+    expect(listStreamEvents(world, world.streams.view(id)).map(({ type }) => type)).toContain('message-posted');
     const execution = world.stepFunctions.executions(STANDBY).find(({ name }) => name === id);
     expect(execution?.status).toBe('SUCCEEDED');
   });
@@ -120,13 +130,13 @@ describe('the self-test of a healthy deployment', () => {
 
   test('/dr abort has no effect on a self-test', async () => {
     const id = tests(stage.world)[0]?.id ?? '';
-    const told = await expectUnchanged(stage, () => typed(stage, ANA, `/dr abort ${id}`));
+    const told = await expectUnchanged(stage, () => typeCommand(stage, ANA, `/dr abort ${id}`));
     expect(told.all).toContain(id);
     expect(told.all).not.toMatch(refusalOf('not-listed'));
   });
 
   test('/dr status shows that the self-test passed', async () => {
-    const { ephemeral } = await typed(stage, ANA, '/dr status');
+    const { ephemeral } = await typeCommand(stage, ANA, '/dr status');
     expect(ephemeral.join('\n')).toMatch(/\*Self-test:\* passed <!date/);
   });
 });
@@ -153,7 +163,7 @@ describe('the self-test under faults', () => {
     expect(tests(stage.world).at(-1)?.ended?.outcome).not.toBe('succeeded');
     expect(channelTexts(stage)).toEqual([]);
     await store(stage, 'muster/slack-bot-token', stage.world.slack.workspace.spec.botToken);
-    const { ephemeral } = await typed(stage, ANA, '/dr status');
+    const { ephemeral } = await typeCommand(stage, ANA, '/dr status');
     expect(ephemeral.join('\n')).toContain(SELF_TEST_DOCS_SECTION.split(',')[0]);
   });
 
@@ -231,7 +241,7 @@ describe('the self-test’s signing key', () => {
   );
 
   test('no one can start a self-test by typing a command', async () => {
-    const told = await expectUnchanged(stage, () => typed(stage, ANA, '/dr self-test'));
+    const told = await expectUnchanged(stage, () => typeCommand(stage, ANA, '/dr self-test'));
     expect(told.all).toMatch(/self-test/);
     expect(tests(stage.world)).toEqual([]);
   });
@@ -265,10 +275,10 @@ describe('the self-test’s signing key', () => {
     }
     // Even with Slack's own signature, its actor is no person.
     await post(stage, confirmation(SELF_TEST_USER));
-    expect(eventsOf(stage.world, stage.world.streams.vote(pending.operation))).toEqual([]);
+    expect(listStreamEvents(stage.world, stage.world.streams.vote(pending.operation))).toEqual([]);
     // And this is what would have counted, were it a person's.
     await post(stage, confirmation(CHEN));
-    const votes = eventsOf(stage.world, stage.world.streams.vote(pending.operation));
+    const votes = listStreamEvents(stage.world, stage.world.streams.vote(pending.operation));
     expect(votes.map((event) => event.type === 'vote' && event.data.accepted)).toEqual([true]);
   });
 });

@@ -5,7 +5,7 @@ import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { rotateSlackSecrets } from '../../../sandbox/rehearsal/rotate-secrets.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { approveBy, askedFor, click, type Pending, votesOf } from '../pending.ts';
-import { typed } from '../requests.ts';
+import { typeCommand } from '../requests.ts';
 import { type Stage, setStage } from '../world.ts';
 
 function turnIntoGuest({ world: { slack } }: Stage, user: string): void {
@@ -34,7 +34,7 @@ describe('a listed person who became a guest', () => {
   test.each(['status', 'status shpo', 'history', 'promote', 'abort'])(
     '/dr %s is refused for a listed user who became a Slack guest',
     async (line) => {
-      const told = await typed(stage, CHEN, `/dr ${line}`);
+      const told = await typeCommand(stage, CHEN, `/dr ${line}`);
       stage.world.slack.workspace.views.clear(CHEN);
       expect(told.all).toMatch(refusalOf('guest-or-bot'));
       expect(told.all).not.toContain('shop');
@@ -63,14 +63,14 @@ describe('a listed person who became a guest', () => {
   });
 
   test('a guest stays refused when Slack rate-limits the next user lookup', async () => {
-    await typed(stage, CHEN, '/dr history');
+    await typeCommand(stage, CHEN, '/dr history');
     stage.world.slack.faults.onCall('users.info', 1, 'ratelimited');
-    expect((await typed(stage, CHEN, '/dr history')).all).toMatch(refusalOf('guest-or-bot'));
+    expect((await typeCommand(stage, CHEN, '/dr history')).all).toMatch(refusalOf('guest-or-bot'));
   });
 
   test('a member still gets the status if Slack’s user lookup times out', async () => {
     for (const nth of [1, 2]) stage.world.slack.faults.onCall('users.info', nth, 'hang');
-    expect((await typed(stage, BO, '/dr status shop')).all).toContain(HOME);
+    expect((await typeCommand(stage, BO, '/dr status shop')).all).toContain(HOME);
   });
 
   test('an approver who became a guest gets no approval request by direct message', async () => {
@@ -110,7 +110,7 @@ describe('a promote of an application with its own approvers', () => {
     await stage.play(() => rotateSlackSecrets(stage.world));
     await stage.pass(15);
     expect((await stage.play(() => stage.world.person(ANA).openHome())).text).toContain('shop');
-    expect((await typed(stage, ANA, '/dr status shop')).all).toContain(HOME);
+    expect((await typeCommand(stage, ANA, '/dr status shop')).all).toContain(HOME);
     const before = pending.request().text;
     await approveBy(pending, BO);
     expect(votesOf(pending).at(-1)).toMatchObject({ identity: 'bo', accepted: true });
@@ -119,8 +119,8 @@ describe('a promote of an application with its own approvers', () => {
 
   test('only an application’s own approvers can dismiss its to-do items', async () => {
     await stage.until(() => stage.world.operation(pending.operation)?.ended !== undefined, 1800);
-    expect((await typed(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusalOf('not-own-approver'));
-    expect((await typed(stage, ANA, '/dr dismiss shop code')).all).toContain('is off the list');
+    expect((await typeCommand(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusalOf('not-own-approver'));
+    expect((await typeCommand(stage, ANA, '/dr dismiss shop code')).all).toContain('is off the list');
   });
 });
 
@@ -130,6 +130,6 @@ test('an approver outside slack.approverGroup cannot dismiss a to-do item', asyn
     slack: { ...config.slack, approverGroup: 'S0ONCALL' },
   }));
   const refusal = refusalOf('not-in-group', { group: 'S0ONCALL' });
-  expect((await typed(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusal);
-  expect((await typed(stage, BO, '/dr dismiss shop code')).all).not.toMatch(refusal);
+  expect((await typeCommand(stage, CHEN, '/dr dismiss shop code')).all).toMatch(refusal);
+  expect((await typeCommand(stage, BO, '/dr dismiss shop code')).all).not.toMatch(refusal);
 });

@@ -3,7 +3,7 @@ import { ANA, askInDialog, BO, DEE, HOME, STANDBY } from '../../../sandbox/rehea
 import { listRequested, withGroup } from '../../../sandbox/rehearsal/scenarios/groups.ts';
 import { confirms, hasField } from '../../../sandbox/rehearsal/seen.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
-import { expectUnchanged, post, typed } from '../requests.ts';
+import { expectUnchanged, post, typeCommand } from '../requests.ts';
 import { START_MS, type Stage, setStage } from '../world.ts';
 
 /** One world for all of it, in this order: each test goes on where the one before ended. */
@@ -100,7 +100,7 @@ test('the Slack receiver rejects an event with a form content type', async () =>
 
 test('a status message’s buttons show the details and post the status to the channel', async () => {
   const ana = stage.world.person(ANA);
-  await typed(stage, ANA, '/dr status shop');
+  await typeCommand(stage, ANA, '/dr status shop');
   await stage.play(() => ana.click('Details'));
   await stage.play(() => ana.waitForModal('*Database:* writer in us-east-1', { timeout_s: 30 }));
   await stage.play(() => ana.dismiss());
@@ -153,7 +153,7 @@ test('after a promote, /dr status begins with the region that serves users', asy
 });
 
 test('a group’s report shows each application’s downtime and data loss', async () => {
-  const { all } = await typed(stage, ANA, '/dr report all');
+  const { all } = await typeCommand(stage, ANA, '/dr report all');
   expect(all).toMatch(/2 succeeded.*Longest downtime.*identity:.*Downtime.*Writes lost.*shop:.*Writes lost/s);
 });
 
@@ -178,7 +178,7 @@ test('slash commands work for a Slack app without event subscriptions', async ()
   const { workspace } = stage.world.slack;
   const scopes = workspace.spec.scopes.filter((scope) => !/^(app_mentions|im):/.test(scope));
   workspace.spec = { ...workspace.spec, scopes, botEvents: [], hasHomeTab: false };
-  const { ephemeral } = await typed(stage, ANA, '/dr status shop');
+  const { ephemeral } = await typeCommand(stage, ANA, '/dr status shop');
   expect(ephemeral[0]).toContain('shop serves users from us-west-2');
   const sent = stage.world.client.lastRequest;
   await say(ANA, '@muster status');

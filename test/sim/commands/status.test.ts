@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { ANA } from '../../../sandbox/rehearsal/actions.ts';
 import { commandRequest } from '../requests.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 /** What people wait for at most: a cold start, all of a look, and Slack's own answer. */
 const WITHIN_S = 3.2;
@@ -35,7 +35,7 @@ test('/dr plan shows the same plan hash as /dr promote', async () => {
   expect(world.ledger().size).toBe(before);
   await stage.play(() => world.person(ANA).type('/dr promote shop'));
   await stage.until(() => world.operationIds().length > 0, 30);
-  const [draft] = eventsOf(world, world.streams.op(newestOperation(world)));
+  const [draft] = listStreamEvents(world, world.streams.op(getNewestOperationId(world)));
   if (draft?.type !== 'operation-drafted') throw new Error('nothing was drafted');
   expect(text).toContain(`Plan \`${draft.data.choices[0]?.planHash.slice(0, 12)}\``);
 });

@@ -7,7 +7,7 @@ import { COUNT_DRIVER_SCENARIOS, withDrivers } from '../../../sandbox/rehearsal/
 import { deployStandIns } from '../../../sandbox/world/count-drivers.ts';
 import { parseInvocation } from '../../../sandbox/world/kinds/count-drivers.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import { capacity, expectRun, play, type Run } from '../runs.ts';
+import { expectRun, getCapacity, playListedScenario, type Run } from '../runs.ts';
 import { createUnwatchedWorld } from '../unwatched-world.ts';
 
 const getOperation = ({ world, result }: Run) => world.operation(result.operation ?? '');
@@ -18,13 +18,13 @@ const listStops = ({ world }: Run) =>
 const listTexts = ({ result }: Run): string => JSON.stringify(result.channel);
 
 test('a forced promote of an EKS application has at most 12 s of overhead', { tags: 'core' }, async () => {
-  const run = await play('eks');
+  const run = await playListedScenario('eks');
   expectRun(
     { scenario: 'eks', outcome: 'succeeded', database: 'failover', writer: 'standby', traffic: 'standby' },
     run,
   );
   expect(run.result.overhead_s).toBeLessThanOrEqual(12);
-  expect(capacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
+  expect(getCapacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
   expect(run.result.calls.map(({ action }) => action)).toContain('DescribeCluster');
   expect(run.result.world.fence).toBe('unreachable');
   const setEvents = run.world.calls.map(parseInvocation).filter((event) => event?.['do'] === 'set');
@@ -32,7 +32,7 @@ test('a forced promote of an EKS application has at most 12 s of overhead', { ta
 });
 
 test('home is fenced only when its last terminating pod has ended', async () => {
-  const run = await play('eks-pods-linger');
+  const run = await playListedScenario('eks-pods-linger');
   const operation = getOperation(run);
   const { fence, at: fencedAt = '' } = (operation && getLatestFenceVerdict(operation)) ?? {};
   expect([run.result.outcome, operation?.steps.get('fence')?.outcome, fence]).toEqual([
@@ -44,21 +44,21 @@ test('home is fenced only when its last terminating pod has ended', async () => 
 });
 
 test('Muster stops home’s pods again after GitOps restarts them', async () => {
-  const run = await play('eks-scaled-back');
+  const run = await playListedScenario('eks-scaled-back');
   expect(listStops(run).filter((call) => parseInvocation(call)?.['name'] === 'web')).toHaveLength(2);
-  expect([capacity(run, HOME), run.result.world.fence]).toEqual([{ web: 0, orders: 0 }, 'fenced']);
+  expect([getCapacity(run, HOME), run.result.world.fence]).toEqual([{ web: 0, orders: 0 }, 'fenced']);
 });
 
 test.each([
   ['eks-forbidden', 'HTTP 403'],
   ['driver-answers-nonsense', 'shop-look gave no valid answer'],
 ])('scale-out reports the cause and waits while it cannot read the capacity: %s', async (name, cause) => {
-  const run = await play(name);
+  const run = await playListedScenario(name);
   const { startedAt = '', endedAt = '', outcome } = getOperation(run)?.steps.get('scale-out') ?? {};
   expect([run.result.outcome, outcome]).toEqual(['succeeded', 'done']);
   expect(Date.parse(endedAt) - Date.parse(startedAt)).toBeGreaterThan(120_000);
   expect(listTexts(run)).toContain(cause);
-  expect(capacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
+  expect(getCapacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
 });
 
 /** Returns what readiness has recorded and said in the world of a scenario, after `plant`. */

@@ -4,7 +4,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { formatPlanLines } from '../../../core/slack/messages/plan-lines.ts';
 import { sharedLoadBalancer, withNeighbour } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
 import { FENCE_RUNS } from '../expected-runs.ts';
-import { calls, capacity, playRows, playScenario, type Run } from '../runs.ts';
+import { countCalls, getCapacity, playRows, playScenario, type Run } from '../runs.ts';
 
 const HOME = 'us-east-1';
 const WEB = { cluster: 'shop', service: 'web' };
@@ -51,7 +51,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
     // Made quiet within a minute of its return, and the failover goes on for another twelve.
     expect(lastWriteAtHome_ms(run)).toBeLessThan(back_ms + 75_000);
     expect(ms(operation.steps.get('promote-database')?.endedAt)).toBeGreaterThan(back_ms + 10 * 60_000);
-    expect(capacity(run, HOME)).toEqual({ web: 0, orders: 0 });
+    expect(getCapacity(run, HOME)).toEqual({ web: 0, orders: 0 });
   },
   'shared-load-balancer': (run) => {
     expect(run.result.steps.find(({ id }) => id === 'fence')?.detail).toMatch(/503/);
@@ -71,13 +71,13 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
     // The last task leaves after its deregistration delay, and not before.
     const fenced = fenceTold(run).find(({ fence }) => fence === 'fenced');
     expect(fenced?.at_ms).toBeGreaterThan(ms(step?.startedAt) + 300_000);
-    expect(calls(run, 'CreateRule', 'ok')).toBe(1);
+    expect(countCalls(run, 'CreateRule', 'ok')).toBe(1);
   },
   'scheduled-action-lifts-home': async (run) => {
     const told = fenceTold(run).map(({ fence }) => fence);
     // The scheduled action did nothing; the person's change was seen, and undone.
     expect(told.slice(told.indexOf('fenced'))).toEqual(['fenced', 'draining', 'fenced']);
-    expect(capacity(run, HOME)).toEqual({ web: 0, orders: 0 });
+    expect(getCapacity(run, HOME)).toEqual({ web: 0, orders: 0 });
     const { scaling } = run.world.services;
     const { clock, random } = run.world;
     const call = { clock, random, accountId: '111122223333', region: HOME, caller: { name: 'test', region: HOME } };
@@ -104,7 +104,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
   },
   'failed-after-no-return-is-fenced': (run) => {
     expect(run.result.world.fence).toBe('fenced');
-    expect(capacity(run, HOME)).toEqual({ web: 0, orders: 0 });
+    expect(getCapacity(run, HOME)).toEqual({ web: 0, orders: 0 });
     expect(fenceTold(run).at(-1)?.fence).toBe('fenced');
   },
   'switchover-stuck-home-healthy': (run) => {
@@ -122,7 +122,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
     // As it was seen before the try that AWS took: by then its tasks may have drained.
     const { home } = (called?.change?.before ?? {}) as { home?: string };
     expect(['closed', 'fenced']).toContain(home);
-    expect(capacity(run, HOME)).toMatchObject({ orders: 0 });
+    expect(getCapacity(run, HOME)).toMatchObject({ orders: 0 });
   },
   'cancelled-failover-restores-home': (run) => {
     const {
@@ -130,8 +130,8 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
     } = operationOf(run);
     expect(fenceLifted).toMatchObject({ cause: 'home-writes', restores: true });
     expect(homeRestored?.left).toEqual([]);
-    expect(capacity(run, HOME)).toEqual({ web: 6, orders: 3 });
-    expect([calls(run, 'CreateRule', 'ok'), calls(run, 'DeleteRule', 'ok')]).toEqual([1, 1]);
+    expect(getCapacity(run, HOME)).toEqual({ web: 6, orders: 3 });
+    expect([countCalls(run, 'CreateRule', 'ok'), countCalls(run, 'DeleteRule', 'ok')]).toEqual([1, 1]);
     const shop = run.world.applications.find(({ name }) => name === 'shop')?.application;
     expect(shop?.write(HOME)).toMatchObject({ served: true, writer: HOME });
   },
@@ -143,8 +143,8 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
       ['approved', ['bo', 'ana']],
     ]);
     expect(operationOf(run).home.fenceLifted).toMatchObject({ cause: 'said-so', by: 'bo', restores: true });
-    expect(capacity(run, HOME)).toEqual({ web: 6, orders: 3 });
-    expect([calls(run, 'CreateRule', 'ok'), calls(run, 'DeleteRule', 'ok')]).toEqual([1, 1]);
+    expect(getCapacity(run, HOME)).toEqual({ web: 6, orders: 3 });
+    expect([countCalls(run, 'CreateRule', 'ok'), countCalls(run, 'DeleteRule', 'ok')]).toEqual([1, 1]);
   },
 };
 

@@ -8,13 +8,13 @@ import { stopExecution } from '../../../sandbox/rehearsal/scenarios/reconciler.t
 import { HEADLESS, withAddInstance } from '../../../sandbox/rehearsal/scenarios/standby-instance.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { approve } from '../exits/steps.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const STANDBY = 'us-west-2';
 const KEPT = /Kept in us-west-2, in case you move by hand:.* web.*after a day, lower it yourself/;
 
-const buildShop = (...words: readonly Word[]): Config =>
+const buildShop = (...words: readonly ShapeWord[]): Config =>
   changeShop(buildShape(['record', ...words]), (shop) => ({ ...shop, prewarmKept_minutes: 5 }));
 const WARM = buildShop('aurora', 'ecs');
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { LOAD_RUNS } from '../expected-runs.ts';
-import { capacity, play, playRows, type Run } from '../runs.ts';
+import { getCapacity, playListedScenario, playRows, type Run } from '../runs.ts';
 import { expectWay, LOAD_WAYS } from '../ways-home.ts';
-import { eventsOf } from '../world.ts';
+import { listStreamEvents } from '../world.ts';
 
 const operationOf = ({ world, result }: Run) => world.operation(result.operation ?? '');
 
@@ -17,7 +17,7 @@ function expectTwenty(run: Run): void {
     outcome: 'done',
     detail: expect.not.stringContaining('starting'),
   });
-  expect(capacity(run, 'us-west-2')['web']).toBe(20);
+  expect(getCapacity(run, 'us-west-2')['web']).toBe(20);
   // `scale-out` ends at `enough_percent`, and the rest starts while the writer and the users move.
   const { ecs } = run.world.services;
   const arrivals_s = Object.values(run.result.led).flatMap((answers) =>
@@ -36,18 +36,20 @@ describe('a home region that runs more tasks than configured', () =>
     'home-grew': expectTwenty,
     'home-grew-slow-approval': expectTwenty,
     'home-grew-quota': (run) => {
-      expect(capacity(run, 'us-west-2')).toEqual({ web: 17, orders: 3 });
+      expect(getCapacity(run, 'us-west-2')).toEqual({ web: 17, orders: 3 });
       expect(operationOf(run)?.facts.warnings).toContain('web gets 17 of 20 tasks, capped by the Fargate quota.');
-      expect(JSON.stringify(eventsOf(run.world, run.world.streams.ready('shop')))).toContain('capped web quota');
+      expect(JSON.stringify(listStreamEvents(run.world, run.world.streams.ready('shop')))).toContain(
+        'capped web quota',
+      );
     },
   }));
 
 test.each(LOAD_WAYS)('a failback scales home to the increased task count: $scenario', async (way) => {
-  const run = await play(way.scenario);
+  const run = await playListedScenario(way.scenario);
   expectWay(way, run);
   const operation = operationOf(run);
   expect(operation?.facts.load?.grown).toMatchObject([{ service: 'web', count: 20 }]);
-  expect(capacity(run, 'us-east-1')).toEqual({ web: 20, orders: 3 });
+  expect(getCapacity(run, 'us-east-1')).toEqual({ web: 20, orders: 3 });
   const planned = run.world.calls.findLastIndex(({ action }) => action === 'StartBuild');
   const bounds = run.world.calls
     .slice(0, planned)

@@ -6,7 +6,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { workerFunction } from '../../../sandbox/world/seed-workers.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { WORKER_RUNS } from '../expected-runs.ts';
-import { calls, expectRun, play, type Run } from '../runs.ts';
+import { countCalls, expectRun, playListedScenario, type Run } from '../runs.ts';
 
 const HOME = 'us-east-1';
 const STANDBY = 'us-west-2';
@@ -15,7 +15,7 @@ type Side = 'home' | 'standby';
 /** Each run once. */
 const playedRuns = new Map<string, Promise<Run>>();
 const played = (scenario: string): Promise<Run> => {
-  const run = playedRuns.get(scenario) ?? play(scenario);
+  const run = playedRuns.get(scenario) ?? playListedScenario(scenario);
   playedRuns.set(scenario, run);
   return run;
 };
@@ -82,7 +82,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
   }, () => {
     expectRun(row, run);
     expect(run.app.verify.alarms.length).toBeGreaterThan(0);
-    expect(calls(run, 'DescribeAlarms', 'ok')).toBeGreaterThan(0);
+    expect(countCalls(run, 'DescribeAlarms', 'ok')).toBeGreaterThan(0);
   });
 
   test('after a promote, every worker is enabled in the standby and disabled at home', async () => {
@@ -215,7 +215,7 @@ describe('workers in a planned promote', () => {
   });
 
   test('a promote restarts the tasks of a CodeDeploy service one at a time', () => {
-    expect(calls(run, 'StopTask', 'ok')).toBe(3);
+    expect(countCalls(run, 'StopTask', 'ok')).toBe(3);
     const { acts } = operationOf(run).steps.get('restart-tasks') ?? { acts: [] };
     const [stops, redeployed] = ['stop-task', 'replace-tasks'].map((kind) =>
       acts.filter(({ act }) => act.kind === kind),

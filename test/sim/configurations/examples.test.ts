@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import type { Closure } from '../../../sandbox/application/admission.ts';
 import { lastOf } from '../../../sandbox/rehearsal/scenarios/failback.ts';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { expectTranscript, recordChapter } from '../wording/transcript.ts';
-import { eventsOf, setStage } from '../world.ts';
+import { listStreamEvents, setStage } from '../world.ts';
 
 const FOLDER = 'examples/configs';
 /** How long each example then runs on its schedules. `npm run test:week` sets it. */
@@ -24,7 +24,7 @@ const withLambdaSmokeTest = (text: string): string =>
   text.replace(/smokeTests:.*/, 'smokeTests: [{ kind: lambda, name: order, function: pay-smoke-test }]');
 
 async function deployExample(file: string, closed?: Closure, edit = (text: string): string => text) {
-  const config = readText(edit(readFileSync(`${FOLDER}/${file}`, 'utf8')));
+  const config = parseConfigOrThrow(edit(readFileSync(`${FOLDER}/${file}`, 'utf8')));
   const stage = await setStage(file, () => config, [], { start_ms: START_MS, isWatched: true, changes: { closed } });
   const { world } = stage;
   const [app] = world.applications;
@@ -39,7 +39,7 @@ async function deployExample(file: string, closed?: Closure, edit = (text: strin
     /** Returns the findings of all runs so far. */
     listFindings: (): readonly string[] =>
       world.applications
-        .flatMap(({ name }) => eventsOf(world, world.streams.ready(name)))
+        .flatMap(({ name }) => listStreamEvents(world, world.streams.ready(name)))
         .flatMap((event) =>
           event.type === 'readiness-changed'
             ? event.data.state.findings.map(({ verdict, what }) => `${verdict}: ${what}`)
@@ -114,7 +114,7 @@ test.each(DEPLOYMENTS)(
       await until(() => findEnd() !== undefined, 1_800);
       expect(findEnd()?.why).toContain('The drill PASSED');
       expect(
-        eventsOf(world, world.streams.watch(app.name)).filter(({ data }) => 'ts' in data),
+        listStreamEvents(world, world.streams.watch(app.name)).filter(({ data }) => 'ts' in data),
         'alerts',
       ).toEqual([]);
     }
@@ -134,7 +134,7 @@ test.each(DEPLOYMENTS)(
         posts: [],
       });
     }
-    expect(eventsOf(world, world.streams.ready('_runs')).length).toBeGreaterThan(QUIET_HOURS);
+    expect(listStreamEvents(world, world.streams.ready('_runs')).length).toBeGreaterThan(QUIET_HOURS);
     expect(await askStatus()).toContain('is ready to promote');
   },
 );
@@ -162,7 +162,7 @@ test('readiness warns if the load balancers reject an outdated verify.headers se
     ...[home, standby].map((region) => `warn: ${region} refuses verify.headers (HTTP 403)`),
     'warn: verify.writeUrl answers HTTP 401, so no move could be verified',
   ]);
-  expect(JSON.stringify(eventsOf(world, world.streams.ready(app.name)))).toContain(
+  expect(JSON.stringify(listStreamEvents(world, world.streams.ready(app.name)))).toContain(
     `the health endpoint, because the load balancer in ${standby} is closed to Muster`,
   );
 });

@@ -8,14 +8,14 @@ import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { withoutModes } from '../../../sandbox/world/modes.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 import { fileOf, TILL } from '../small-file.ts';
 
-/** No rule of every run may break: `rehearsed` throws then. */
+/** No rule of every run may break: `rehearseOrThrow` throws then. */
 async function play(config: Config, name: string, application = 'till') {
   const scenario = ownScenarios(config, application).find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no ${name}`);
-  return rehearsed({ scenario, seed: '1', ...(await loadScenarioDeployment(config, scenario, 'direct')) });
+  return rehearseOrThrow({ scenario, seed: '1', ...(await loadScenarioDeployment(config, scenario, 'direct')) });
 }
 
 const verifying = (urls: object) => ({ ...TILL, verify: { ...TILL.verify, ...urls } });

@@ -7,7 +7,7 @@ import { readConfig } from '../../../cli/config-file.ts';
 import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { isExample, ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 /** A team's own file: none of the regions, applications and people that the example has. */
 const RENAMED: readonly (readonly [RegExp, string])[] = [
@@ -44,7 +44,7 @@ describe('muster rehearse with a custom muster.yaml', () => {
     expect(isExample(config)).toBe(false);
     const scenario = ownScenarios(config, application).find((one) => one.name === name);
     if (scenario === undefined) throw new Error(`there is no ${name}`);
-    const { result } = await rehearsed({
+    const { result } = await rehearseOrThrow({
       scenario,
       seed: '1',
       ...(await loadScenarioDeployment(config, scenario, 'direct')),

@@ -8,8 +8,8 @@ import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import { createGroupScenario } from '../../../sandbox/rehearsal/scenarios/groups.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { renderMessage } from '../../../simulator/slack/render.ts';
-import { rehearsed } from '../rehearsed.ts';
-import { readText } from '../small-file.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 
 type Raw = ReturnType<typeof parse>;
 const readExample = (name: string): Raw => parse(readFileSync(`examples/configs/${name}.yaml`, 'utf8'));
@@ -18,10 +18,10 @@ async function play(example: string, name: string, change: (app: Raw, file: Raw)
   const file = readExample(example);
   const [application = ''] = Object.keys(file.applications);
   change(file.applications[application], file);
-  const config = readText(stringify(file));
+  const config = parseConfigOrThrow(stringify(file));
   const scenario =
     ownScenarios(config, application).find((one) => one.name === name) ?? createGroupScenario(config, name);
-  const { result, world } = await rehearsed({
+  const { result, world } = await rehearseOrThrow({
     scenario,
     seed: '1',
     ...(await loadScenarioDeployment(config, scenario, 'direct')),

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { DATABASE_RUNS } from '../expected-runs.ts';
-import { calls, capacity, playRows, type Run } from '../runs.ts';
+import { countCalls, getCapacity, playRows, type Run } from '../runs.ts';
 
 const operationOf = ({ world, result }: Run) => world.operation(result.operation ?? '');
 
@@ -14,7 +14,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(run.result.steps.map(({ outcome }) => outcome)).not.toContain('unconfirmed');
   },
   'failover-cancelled': (run) => {
-    expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(2);
+    expect(countCalls(run, 'FailoverGlobalCluster', 'ok')).toBe(2);
     const step = operationOf(run)?.steps.get('promote-database');
     // The second call is a person's decision, not Muster's own.
     expect(step?.lastCancellation?.why).toMatch(/us-east-1/);
@@ -27,15 +27,15 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(end).toMatch(/Database writer:\*? us-east-1.*Users:\*? us-west-2.*\/dr failback shop/s);
   },
   'failover-hangs': (run) => {
-    expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
-    expect(calls(run, 'RemoveFromGlobalCluster', 'ok')).toBe(1);
+    expect(countCalls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
+    expect(countCalls(run, 'RemoveFromGlobalCluster', 'ok')).toBe(1);
     const rounds = operationOf(run)?.rounds ?? [];
     expect(rounds.map((round) => round.plan.database.method)).toEqual(['failover', 'detach']);
     expect(rounds[1]?.why).toContain('failing-over');
   },
   'failover-hangs-then-ends': (run) => {
-    expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
-    expect(calls(run, 'RemoveFromGlobalCluster', 'ok')).toBe(0);
+    expect(countCalls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
+    expect(countCalls(run, 'RemoveFromGlobalCluster', 'ok')).toBe(0);
     expect(operationOf(run)?.rounds[1]?.decision?.outcome).not.toBe('approved');
   },
   'detached-by-hand': (run) => {
@@ -45,15 +45,15 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(operation?.ended?.report?.notes.join()).toContain(endpoint);
   },
   'target-not-a-member': (run) => {
-    expect(calls(run, 'UpdateService', 'ok')).toBe(0);
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
+    expect(countCalls(run, 'UpdateService', 'ok')).toBe(0);
+    expect(getCapacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
   },
   'hidden-patches': (run) => {
-    expect(calls(run, 'FailoverGlobalCluster', 'InvalidGlobalClusterStateFault')).toBeGreaterThan(1);
+    expect(countCalls(run, 'FailoverGlobalCluster', 'InvalidGlobalClusterStateFault')).toBeGreaterThan(1);
     expect(operationOf(run)?.rounds[1]?.why).toMatch(/failover/);
   },
   'adopt-then-abort': (run) => {
-    expect(capacity(run, 'us-west-2')).toEqual({ web: 6, orders: 3 });
+    expect(getCapacity(run, 'us-west-2')).toEqual({ web: 6, orders: 3 });
     const events = [...run.world.ledger().values()].flat().map(({ event }) => event);
     const votes = events.flatMap((event) => (event.type === 'vote' ? [event.data] : []));
     const refused = { choice: 'abort', accepted: false, refusal: 'past-no-return' };

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { MINUTE_MS } from '../../../sandbox/explorer/stage.ts';
 import { type Behaviour, listTableSeries, type TableCase } from '../../core/data/table-metrics.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
-const SERVERLESS: Word[] = ['no-db', 'no-compute', 'table', 'record'];
+const SERVERLESS: ShapeWord[] = ['no-db', 'no-compute', 'table', 'record'];
 const REPLAY_WARNING = 'mailer may handle up to 24 hours of a global table’s stream again';
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+async function play(words: readonly ShapeWord[], tell: (story: Story) => Promise<void>): Promise<void> {
   const setup = words.includes('armed') ? { store: 'strong-table' } : {};
   expect(await tellStory(buildShape([...SERVERLESS, ...words]), tell, { setup })).toEqual([]);
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
 import { toCnames } from '../broken-standby/account.ts';
 import { addBalancer } from '../broken-standby/left-behind.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { setStage } from '../world.ts';
 
 const [HOME, STANDBY] = ['eu-west-1', 'eu-central-1'];
@@ -13,7 +13,7 @@ const NAME_TO_DO = `Point api.example.org at ${STANDBY} yourself: Muster did not
 
 /** Deploys the example. Its `store` uses the database of `ledger`, and a name and a database that the file lacks. */
 async function deploy(edit = (text: string): string => text) {
-  const config = readText(edit(readFileSync('examples/configs/two-databases.yaml', 'utf8')));
+  const config = parseConfigOrThrow(edit(readFileSync('examples/configs/two-databases.yaml', 'utf8')));
   const { world, script, play, pass, until } = await setStage('left-behind', () => config, [], {
     start_ms: Date.parse('2026-11-20T02:10:00Z'),
     isWatched: true,

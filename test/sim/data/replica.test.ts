@@ -4,7 +4,7 @@ import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { REPLICA_SCENARIOS, REPLICA_WAYS_HOME } from '../../../sandbox/rehearsal/scenarios/replica.ts';
 import { isRefusal } from '../../../sandbox/rehearsal/seen.ts';
 import { renderMessage } from '../../../simulator/slack/render.ts';
-import { play, playScenario, type Run } from '../runs.ts';
+import { playListedScenario, playScenario, type Run } from '../runs.ts';
 import { expectWay, REPLICA_WAYS } from '../ways-home.ts';
 
 const listCalls = ({ result }: Run, action: string) => result.calls.filter((call) => call.action === action);
@@ -45,7 +45,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
 test.each(REPLICA_SCENARIOS.map(({ name }) => name))(
   'a read replica promote moves the writer and the users to the standby: %s',
   async (name) => {
-    const run = await play(name);
+    const run = await playListedScenario(name);
     const { outcome, world, rpo_s, trueLoss_s } = run.result;
     expect([outcome, world.writerRegion, world.trafficRegion]).toEqual(['succeeded', 'us-west-2', 'us-west-2']);
     expect(rpo_s).toBeGreaterThanOrEqual(trueLoss_s ?? Number.NaN);
@@ -57,7 +57,7 @@ test.each(REPLICA_SCENARIOS.map(({ name }) => name))(
 test.each(REPLICA_WAYS)(
   'a read replica failback takes a snapshot before it deletes an instance: $scenario',
   async (way) => {
-    const run = await play(way.scenario);
+    const run = await playListedScenario(way.scenario);
     expectWay(way, run);
     expect(run.result.home?.rows?.lost).toBe(0);
     const [snapshot] = listCalls(run, 'CreateDBSnapshot');

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
 
 async function tell(words: string, play: (story: Story) => Promise<void>): Promise<void> {
-  expect(await tellStory(buildShape(words.split(' ') as Word[]), play)).toEqual([]);
+  expect(await tellStory(buildShape(words.split(' ') as ShapeWord[]), play)).toEqual([]);
 }
 
 /** Tries a write in both regions every 2 s. Returns the regions whose tasks wrote to a database after its replica's promotion. */

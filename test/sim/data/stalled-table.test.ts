@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
 
-test.each<[Word, Word]>([
+test.each<[ShapeWord, ShapeWord]>([
   ['no-db', 'no-compute'],
   ['aurora', 'ecs'],
 ])('a planned move just after a table has stalled never claims that nothing is lost: %s, %s', async (...words) => {

@@ -15,7 +15,7 @@ import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { HEADLESS, withAddInstance } from '../../../sandbox/rehearsal/scenarios/standby-instance.ts';
 import { INSTANCE_RUNS } from '../expected-runs.ts';
-import { expectRun, play, playScenario, type Run } from '../runs.ts';
+import { expectRun, playListedScenario, playScenario, type Run } from '../runs.ts';
 import { expectWay, INSTANCE_WAY } from '../ways-home.ts';
 
 const ID = 'shop-usw2-muster';
@@ -56,7 +56,7 @@ const MORE: Record<string, (run: Run) => void> = {
 };
 
 test.each(INSTANCE_RUNS)('$scenario ends as $outcome without modifying an existing database instance', async (row) => {
-  const run = await play(row.scenario);
+  const run = await playListedScenario(row.scenario);
   expectRun(row, run);
   MORE[row.scenario]?.(run);
   expect(['ModifyDBInstance', 'RebootDBInstance', 'FailoverDBCluster'].flatMap((one) => listCalls(run, one))).toEqual(
@@ -65,7 +65,7 @@ test.each(INSTANCE_RUNS)('$scenario ends as $outcome without modifying an existi
 });
 
 test('a failback’s report has the command to delete the database instance that Muster added', async () => {
-  const run = await play(INSTANCE_WAY.scenario);
+  const run = await playListedScenario(INSTANCE_WAY.scenario);
   expectWay(INSTANCE_WAY, run);
   const command = `aws rds delete-db-instance --region us-west-2 --db-instance-identifier ${ID}`;
   expect(operationOf(run)?.ended?.report?.failback?.join()).toContain(command);

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { STORE_RUNS } from '../expected-runs.ts';
-import { expectRun, play, type Run } from '../runs.ts';
+import { expectRun, playListedScenario, type Run } from '../runs.ts';
 import { expectWay, STORE_WAYS } from '../ways-home.ts';
 
 /** `RUNS=100 npx vitest run test/sim/data/stores.test.ts` plays as many seeds of each. */
@@ -17,7 +17,7 @@ const WITHIN_S = 420;
 test(`a bucket’s true data loss stays within the reported bound in ${RUNS} simulated outages`, async () => {
   const found: number[] = [];
   for (const seed of SEEDS) {
-    const run = await play('stores-only', seed);
+    const run = await playListedScenario('stores-only', seed);
     const [row] = STORE_RUNS;
     if (row !== undefined) expectRun(row, run, 30);
     expect(store(run, 'dynamodb-table')).toMatchObject({ loss: 'not-measured', rpo_s: null });
@@ -37,7 +37,7 @@ test.each(STORE_WAYS.map(({ scenario }) => scenario))(
     const way = STORE_WAYS.find(({ scenario }) => scenario === name);
     if (way === undefined) throw new Error(`${name} has no row`);
     for (const seed of SEEDS.slice(0, Math.ceil(RUNS / 2))) {
-      const run = await play(name, seed);
+      const run = await playListedScenario(name, seed);
       expectWay(way, run);
       expect(storesOf(run).map(({ missing, loss }) => [missing, loss])).toEqual([
         [0, 'none'],
@@ -49,11 +49,11 @@ test.each(STORE_WAYS.map(({ scenario }) => scenario))(
 
 describe('a lost home', () => {
   test('a strongly consistent table loses no data when home is lost', async () => {
-    const run = await play('strongly-consistent-table');
+    const run = await playListedScenario('strongly-consistent-table');
     expect([run.result.rpo_s, store(run, 'dynamodb-table')?.missing]).toEqual([0, 0]);
   });
   test('the data loss of a bucket without replication metrics is reported as not measured', async () => {
-    const run = await play('replication-metrics-off');
+    const run = await playListedScenario('replication-metrics-off');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(store(run, 's3-bucket')?.how).toContain('Metrics: { Status: Enabled }');
   });
@@ -64,14 +64,14 @@ describe('data loss that only home could measure', () => {
     JSON.stringify(world.slack.workspace.messages.in(world.config.slack.channel).map(({ revisions }) => revisions));
 
   test('failed S3 replication makes a forced promote’s data loss unknown', async () => {
-    const run = await play('copies-failed');
+    const run = await playListedScenario('copies-failed');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(texts(run)).toMatch(/failed copies of bucket shop-photos-use1.*--description muster\/shop-photos-use1/);
     expect(texts(run)).toMatch(/Data loss:[^"]*S3 could not copy \d+ objects/);
     expect(texts(run)).not.toContain('delivers them when it recovers');
   });
   test('the plan of a forced promote says that the replication rule covers only one prefix', async () => {
-    const run = await play('partial-replication-rule');
+    const run = await playListedScenario('partial-replication-rule');
     expect([run.result.rpo_s, store(run, 's3-bucket')?.loss]).toEqual([null, 'not-measured']);
     expect(texts(run)).toMatch(/Data loss:[^"]*only objects under thumbnails\/ are copied/);
   });
@@ -81,14 +81,14 @@ describe('a table that only one region may write to', () => {
   test.each(['one-region-table', 'one-region-comes-home'])(
     'the regions make no conflicting writes to a single-writer table during a move: %s',
     async (name) => {
-      const { result } = await play(name);
+      const { result } = await playListedScenario(name);
       expect([result.outcome, result.violations]).toEqual(['succeeded', []]);
       expect(result.data?.find(({ kind }) => kind === 'dynamodb-table')).toMatchObject({ late: 0, missing: 0 });
       expect(result.steps.find(({ id }) => id === 'stop-writes')?.outcome).toBe('done');
     },
   );
   test('an abort restarts home’s services if they were stopped for a single-writer table', async () => {
-    const { result, world } = await play('one-region-aborted');
+    const { result, world } = await playListedScenario('one-region-aborted');
     expect(world.services.ecs.runningTasks('us-east-1', 'shop', 'web').length).toBeGreaterThanOrEqual(6);
     expect([result.outcome, result.violations]).toEqual(['aborted', []]);
   });

@@ -4,8 +4,8 @@ import { serializeListedWords } from '../../../cli/debug/words.ts';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
 import { withoutModes } from '../../../sandbox/world/modes.ts';
 import type { CallRecord } from '../../../simulator/aws/faults.ts';
-import { readText } from '../small-file.ts';
-import { newestOperation, setStage } from '../world.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
+import { getNewestOperationId, setStage } from '../world.ts';
 import { addMarkers, listTexts, MARKER } from './markers.ts';
 import { CALLER, runDebug } from './run-debug.ts';
 
@@ -22,7 +22,7 @@ const SLOW = { timeout: 300_000 };
 async function deployMarkedExample(file: string) {
   const document = addMarkers(readFileSync(file, 'utf8'));
   const yaml = JSON.stringify(document);
-  const config = readText(yaml);
+  const config = parseConfigOrThrow(yaml);
   const stage = await setStage(file, () => withoutModes(config));
   const { world, script, play } = stage;
   const [app] = world.applications;
@@ -80,7 +80,7 @@ test(
   async () => {
     const { stage, app, yaml, failOnce, drill, promote } = await deployMarkedExample('examples/configs/aurora.yaml');
     await drill();
-    await stage.until(() => stage.world.operation(newestOperation(stage.world))?.ended !== undefined);
+    await stage.until(() => stage.world.operation(getNewestOperationId(stage.world))?.ended !== undefined);
     stage.world.lose(app.home);
     await stage.pass(120);
     failOnce('step-promote-database', /^FailoverGlobalCluster$/, 'AccessDenied', DENIAL);

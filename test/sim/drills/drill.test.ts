@@ -8,7 +8,7 @@ import { listDrillLeftovers } from '../../../core/operations/drill-leftovers.ts'
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { DRILL_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 import { offers } from '../../../sandbox/rehearsal/seen.ts';
-import { calls, capacity, play, playScenario, type Run } from '../runs.ts';
+import { countCalls, getCapacity, playListedScenario, playScenario, type Run } from '../runs.ts';
 
 const drillOf = ({ world, result }: Run): Operation => {
   const operation = world.operation(result.operation ?? '');
@@ -24,12 +24,12 @@ const isLed = ({ world }: Run): boolean => {
 
 describe('a drill', () => {
   test('a drill of a healthy standby passes and restores the idle capacity', async () => {
-    const run = await play('rehearsal');
+    const run = await playListedScenario('rehearsal');
     const drill = drillOf(run);
     expect(run.result.outcome).toBe('succeeded');
     expect(new Set(listDrillChecks(drill).map(({ result }) => result))).toEqual(new Set(['pass']));
     expect(listDrillChecks(drill).length).toBeGreaterThan(10);
-    expect([isLed(run), listDrillLeftovers(drill), capacity(run, 'us-west-2')]).toEqual([
+    expect([isLed(run), listDrillLeftovers(drill), getCapacity(run, 'us-west-2')]).toEqual([
       false,
       [],
       { web: 1, orders: 0 },
@@ -63,7 +63,7 @@ describe('a drill', () => {
   });
 
   test('a drill’s report lists its checks and says that the database did not move', async () => {
-    const { world } = await play('rehearsal');
+    const { world } = await playListedScenario('rehearsal');
     const files = world.slack.workspace.messages.in(world.config.slack.channel).flatMap((message) => message.files);
     const page = new TextDecoder().decode(files.find(({ name }) => name.endsWith('.md'))?.content);
     expect(page).toContain('- **Database:** not moved');
@@ -72,7 +72,7 @@ describe('a drill', () => {
   });
 
   test('a drill’s failed smoke test creates a finding that can be assigned and closed', async () => {
-    const run = await play('smoke-test-fails');
+    const run = await playListedScenario('smoke-test-fails');
     const { streams, slack } = run.world;
     const events = (run.world.ledger().get(streams.drill('shop')) ?? []).map(({ event }) => event);
     expect(foldFindings(events)).toEqual([
@@ -96,29 +96,29 @@ describe('a drill', () => {
   });
 
   test('a drill’s failed clean-up is retried until the leftover resource is gone', async () => {
-    const run = await play('clean-up-fails');
+    const run = await playListedScenario('clean-up-fails');
     const events = run.world.ledger().get(run.world.streams.op(drillOf(run).id)) ?? [];
     const told = events.flatMap(({ event }) => (event.type === 'operation-undone' ? [event.data.left.length] : []));
     expect([told[0], told.at(-1), isLed(run)]).toEqual([1, 0, false]);
   });
 
   test('Muster cleans up after a crashed drill with `mode: drill`', async () => {
-    const run = await play('drill-crashes');
+    const run = await playListedScenario('drill-crashes');
     const drill = drillOf(run);
     expect([run.app.mode, drill.ended?.outcome, drill.steps.has('clean-up')]).toEqual(['drill', 'failed', false]);
     expect([isLed(run), listDrillLeftovers(drill)]).toEqual([false, []]);
-    expect(capacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
+    expect(getCapacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
   });
 
   test('a drill fails with unmeasured checks if its AWS reads time out', async () => {
-    const run = await play('region-hangs');
+    const run = await playListedScenario('region-hangs');
     const results = listDrillChecks(drillOf(run)).map(({ step, result }) => `${step} ${result}`);
     expect(results).toEqual(expect.arrayContaining(['test-record not-measured', 'check-database not-measured']));
     expect([run.result.outcome, listDrillLeftovers(drillOf(run))]).toEqual(['failed', []]);
   });
 
   test('a promote request aborts a running drill immediately', async () => {
-    const run = await play('promote-during-rehearsal');
+    const run = await playListedScenario('promote-during-rehearsal');
     const { world } = run;
     const promote = world.operation(world.operationIds().find((id) => parseOperationKind(id) === 'promote') ?? '');
     const drill = drillOf(run);
@@ -127,6 +127,6 @@ describe('a drill', () => {
     const waited_ms = Date.parse(promote?.request.requestedAt ?? '') - Date.parse(drill.ended?.at ?? '');
     expect(waited_ms).toBeGreaterThanOrEqual(0);
     expect(waited_ms).toBeLessThan(3_000);
-    expect([run.result.world.writerRegion, calls(run, 'CreateRule', 'ok')]).toEqual(['us-west-2', 0]);
+    expect([run.result.world.writerRegion, countCalls(run, 'CreateRule', 'ok')]).toEqual(['us-west-2', 0]);
   });
 });

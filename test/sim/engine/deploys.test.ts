@@ -6,7 +6,7 @@ import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { reconfigured } from '../../../sandbox/rehearsal/scenarios/deploys.ts';
 import { DEPLOY_RUNS } from '../expected-runs.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 import { playRows, type Run } from '../runs.ts';
 
 const operationIn = ({ world, result }: Run) => {
@@ -83,7 +83,7 @@ test('a plan that was drafted before Muster was redeployed can no longer be subm
     },
   };
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  const { world, result } = await rehearsed({ scenario, seed: '1', config, artifacts });
+  const { world, result } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
   expect(world.updates.deployed).toEqual([{ ok: true }]);
   expect(seen.join()).toMatch(refusalOf('draft-gone'));
   expect(world.operation(result.operation ?? '')?.request.requestedAt).toBeUndefined();
@@ -107,6 +107,6 @@ test('a deployment cannot rename an application whose home is fenced', async () 
     },
   };
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  const { world } = await rehearsed({ scenario, seed: '1', config, artifacts });
+  const { world } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
   expect(world.updates.deployed).toEqual([{ ok: false, why: expect.stringContaining('stop fencing us-east-1') }]);
 });

@@ -14,7 +14,7 @@ import { isTrialCall } from '../../../sandbox/world/harmless-calls.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import { getShopScenario } from '../both-regions.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 /**
  * What holds for every step of the registry, without a test of its own. A new step is covered as soon as one of these
@@ -145,7 +145,7 @@ async function retryWhenAsked(world: World): Promise<void> {
 
 async function play(scenario: Scenario, onStart: (world: World) => void) {
   const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  return rehearsed({ scenario, seed: 'every-step', ...loaded, onStart });
+  return rehearseOrThrow({ scenario, seed: 'every-step', ...loaded, onStart });
 }
 
 const reached = new Set<string>();

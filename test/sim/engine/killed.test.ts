@@ -6,7 +6,7 @@ import type { World } from '../../../sandbox/world/world.ts';
 import { insistOnApproving, insistOnAsking, untilOver } from '../insist.ts';
 import { askedFor, click, submit } from '../pending.ts';
 import { snapshot } from '../snapshot.ts';
-import { eventsOf, type Stage, setStage } from '../world.ts';
+import { listStreamEvents, type Stage, setStage } from '../world.ts';
 
 const INTERNAL = { code: 'InternalServerError', message: 'The request processing has failed.', status: 500 };
 
@@ -44,7 +44,7 @@ async function promoted(stage: Stage): Promise<string> {
 /** One failover, one end, an unbroken ledger, and the application where it was meant to go. */
 async function expectPromotedOnce(stage: Stage, operation: string): Promise<void> {
   const { world } = stage;
-  const ends = eventsOf(world, world.streams.op(operation)).filter((event) => event.type === 'operation-ended');
+  const ends = listStreamEvents(world, world.streams.op(operation)).filter((event) => event.type === 'operation-ended');
   expect(ends.map((event) => event.data)).toMatchObject([{ outcome: 'succeeded' }]);
   const accepted = world.calls.filter((call) => call.action === 'FailoverGlobalCluster' && call.outcome === 'ok');
   expect(accepted).toHaveLength(1);
@@ -119,7 +119,7 @@ test('a step whose function keeps crashing pauses until an approver retries it',
     'crashed',
     ...Array.from({ length: 3 }, () => 'step-scale-out'),
   ]);
-  const events = eventsOf(world, world.streams.op(operation));
+  const events = listStreamEvents(world, world.streams.op(operation));
   expect(events.filter((event) => event.type === 'step-paused').map((event) => event.data)).toMatchObject([
     { step: 'scale-out' },
   ]);
@@ -144,11 +144,11 @@ test('a vote takes effect within 35 s if its function crashes before SendTaskSuc
   killNth(world, 'approve', 1, written + 1);
   await submit(stage, BO, { region: STANDBY });
   expect(deaths(world)).toEqual(['approve']);
-  const vote = eventsOf(world, world.streams.vote(pending.operation)).at(-1);
+  const vote = listStreamEvents(world, world.streams.vote(pending.operation)).at(-1);
   expect(vote?.data).toMatchObject({ identity: 'bo', accepted: true });
   expect(world.calls.filter((call) => call.action === 'SendTaskSuccess')).toEqual([]);
   const decided = () =>
-    eventsOf(world, world.streams.op(pending.operation)).find((event) => event.type === 'approval-decided');
+    listStreamEvents(world, world.streams.op(pending.operation)).find((event) => event.type === 'approval-decided');
   await stage.until(() => decided() !== undefined, 60);
   const waited_s = (Date.parse(decided()?.at ?? '') - Date.parse(vote?.at ?? '')) / 1000;
   expect(waited_s).toBeLessThan(35);
@@ -174,7 +174,7 @@ describe('ledger writes whose response is lost', () => {
     const operation = await promoted(stage);
     expect(lost).toBeGreaterThanOrEqual(4);
     for (const stream of world.ledger().keys()) expect(doubled(world, stream)).toEqual([]);
-    expect(eventsOf(world, world.streams.vote(operation))).toHaveLength(1);
+    expect(listStreamEvents(world, world.streams.vote(operation))).toHaveLength(1);
     await expectPromotedOnce(stage, operation);
   });
 });
@@ -184,7 +184,7 @@ const SOONER_MS = 25_000;
 
 /** What a stream says twice: the same event but for its id, time and number. */
 function doubled(world: World, stream: string): readonly string[] {
-  const said = eventsOf(world, stream).map(({ type, by, data, at }) => ({
+  const said = listStreamEvents(world, stream).map(({ type, by, data, at }) => ({
     text: JSON.stringify({ type, by, data }),
     at_ms: Date.parse(at),
     within_ms: type === 'step-looked' ? SOONER_MS : Number.POSITIVE_INFINITY,

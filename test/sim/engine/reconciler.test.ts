@@ -6,12 +6,12 @@ import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { stopExecution } from '../../../sandbox/rehearsal/scenarios/reconciler.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { approveBy, askedFor } from '../pending.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 const REASON = 'us-east-1 does not answer';
 
 const of = <T extends LedgerEvent['type']>(world: World, operation: string, type: T) =>
-  eventsOf(world, world.streams.op(operation)).filter(
+  listStreamEvents(world, world.streams.op(operation)).filter(
     (event): event is Extract<LedgerEvent, { type: T }> => event.type === type,
   );
 
@@ -55,7 +55,7 @@ describe('an execution that is stopped by hand before anything moved', () => {
     await stage.pass(10);
     expect(channel(stage)[0]).toContain('/dr promote shop');
     await stage.play(() => askForPromote(stage.script, stage.world.person(ANA), { reason: 'once more' }));
-    expect(newestOperation(stage.world)).not.toBe(operation);
+    expect(getNewestOperationId(stage.world)).not.toBe(operation);
   });
 
   test('a stopped execution releases its lock within two minutes if the EventBridge event is lost', async () => {
@@ -81,7 +81,7 @@ test('the reconciler starts a request’s execution if StartExecution had failed
       : undefined,
   );
   await stage.play(() => askForPromote(stage.script, world.person(ANA), { reason: REASON }).catch(() => undefined));
-  const operation = newestOperation(world);
+  const operation = getNewestOperationId(world);
   expect(of(world, operation, 'operation-requested')).toHaveLength(1);
   expect(world.stepFunctions.executions(STANDBY)).toEqual([]);
   // Slack has its answer before the function has given up: its last try must not be the one that works.
@@ -115,7 +115,7 @@ describe('an event that Lambda could not deliver', () => {
     await stage.play(() => world.person(BO).click('approve'));
     await stage.pass(90);
     expect(channel(stage).slice(before)).toEqual([expect.stringMatching(/<@U0BO>.*approve/)]);
-    expect(eventsOf(world, world.streams.vote(operation))).toEqual([]);
+    expect(listStreamEvents(world, world.streams.vote(operation))).toEqual([]);
     // Lambda delivers nothing again after that; the person does, and the vote counts.
     world.slack.workspace.views.clear(BO);
     await approveBy(pending, BO, root);

@@ -9,7 +9,7 @@ import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../..
 import { buildLambdas } from '../../../scripts/build.ts';
 import { ROOT } from '../../../scripts/unless-unchanged.ts';
 import { directAws } from '../../../simulator/lambda/direct/plugin.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 import { reworded } from '../reworded.ts';
 
 /** Every function writes its events with other words (reworded.ts). */
@@ -70,8 +70,8 @@ test.each(PLAYED)('%s behaves the same when every text in the ledger is reworded
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
-  const { result } = await rehearsed({ scenario, seed: '1', config, artifacts });
-  const other = await rehearsed({ scenario, seed: '1', config, artifacts: { ...artifacts, bundles: others } });
+  const { result } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
+  const other = await rehearseOrThrow({ scenario, seed: '1', config, artifacts: { ...artifacts, bundles: others } });
   expect(happened(other.result)).toEqual(happened(result));
   expect(JSON.stringify(other.result.steps)).not.toBe(JSON.stringify(result.steps));
 });

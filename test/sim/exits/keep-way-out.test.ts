@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { moveUsersByHand, separateDatabases } from './faults.ts';
 import { approve, approveEach, measureWrites, waitForEndOrQuestion } from './steps.ts';
 
 const KEEP = 'failback shop keep shop-a';
 const AT_HOME = ['us-east-2 ok>us-east-2'];
-const COLD: readonly Word[] = ['replica', 'ecs', 'record', 'cold'];
+const COLD: readonly ShapeWord[] = ['replica', 'ecs', 'record', 'cold'];
 
 async function play(
-  applications: readonly (readonly Word[])[],
+  applications: readonly (readonly ShapeWord[])[],
   tell: (story: Story) => Promise<void>,
   setup = {},
 ): Promise<void> {

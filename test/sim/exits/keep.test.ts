@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { moveUsersByHand, refuseRecordChanges } from './faults.ts';
 import { approve, approveEach, measureWrites, schedule, waitForEndOrQuestion } from './steps.ts';
@@ -9,7 +9,7 @@ const KEEP = 'failback shop keep shop-a';
 const GONE_ON = 'The promote has gone on. Nothing was started.';
 const BOTH = 'Both databases may have users’ writes';
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+async function play(words: readonly ShapeWord[], tell: (story: Story) => Promise<void>): Promise<void> {
   expect(await tellStory(buildShape(['replica', 'ecs', 'record', ...words]), tell)).toEqual([]);
 }
 

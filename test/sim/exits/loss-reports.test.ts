@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { approve, measureWrites } from './steps.ts';
 
 async function play(
-  words: readonly Word[],
+  words: readonly ShapeWord[],
   tell: (story: Story) => Promise<void>,
   setup: Readonly<Record<string, string>> = {},
 ): Promise<void> {

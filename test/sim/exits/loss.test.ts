@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { breakRoute53, flapHome, refuseRecordChanges, setDatabaseStatus } from './faults.ts';
 import { approve, approveEach, measureWrites, press, schedule, waitForEndOrQuestion } from './steps.ts';
 
 async function play(
-  words: readonly Word[],
+  words: readonly ShapeWord[],
   tell: (story: Story) => Promise<void>,
   brokenRules: readonly string[] = [],
 ): Promise<void> {

@@ -2,13 +2,13 @@ import { moveAllByHand } from '../../../sandbox/explorer/changes/move-by-hand.ts
 import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
 import type { Setup } from '../../../sandbox/explorer/settings/settings.ts';
 import type { Ability } from '../../../sandbox/explorer/stage.ts';
-import type { Word } from '../stories/shape.ts';
+import type { ShapeWord } from '../stories/shape.ts';
 import type { Story } from '../stories/story.ts';
 import { breakRoute53, connectMonitor, refuseRecordChanges, separateDatabases, setDatabaseStatus } from './faults.ts';
 import { approve, schedule } from './steps.ts';
 
 interface ObedientStory {
-  readonly shape: readonly Word[];
+  readonly shape: readonly ShapeWord[];
   readonly setup?: Setup;
   /** What happens before people begin to obey. */
   readonly begin: (story: Story) => unknown;

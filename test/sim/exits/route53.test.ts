@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { replaceRecordsByHand } from '../../../sandbox/explorer/faults/route53-stalls.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { breakRoute53, refuseRecordChanges, startWithOwnAddress } from './faults.ts';
 import { approve, approveEach, measureWrites, press, waitForEndOrQuestion, waitUntilMinute } from './steps.ts';
 
-const AURORA: readonly Word[] = ['aurora-cluster', 'ecs', 'record', 'home=us-east-1'];
-const REPLICA: readonly Word[] = ['replica', 'ecs', 'record', 'home=us-east-1'];
+const AURORA: readonly ShapeWord[] = ['aurora-cluster', 'ecs', 'record', 'home=us-east-1'];
+const REPLICA: readonly ShapeWord[] = ['replica', 'ecs', 'record', 'home=us-east-1'];
 const WAIT_TEXT =
   'Users cannot move until Route 53’s API answers. Muster promotes the database then. If us-east-1 returns first, nothing is lost.';
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>, setup = {}): Promise<void> {
+async function play(words: readonly ShapeWord[], tell: (story: Story) => Promise<void>, setup = {}): Promise<void> {
   expect(await tellStory(buildShape(words), tell, { setup })).toEqual([]);
 }
 

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
 import { breakWriteUrl } from '../../../sandbox/explorer/faults/write-faults.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import { setDatabaseStatus } from './faults.ts';
 import { waitForEndOrQuestion } from './steps.ts';
 
 const WARNING = 'verify.writeUrl answers HTTP 500, so no move could be verified';
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+async function play(words: readonly ShapeWord[], tell: (story: Story) => Promise<void>): Promise<void> {
   expect(await tellStory(buildShape(words), tell)).toEqual([]);
 }
 
@@ -46,7 +46,7 @@ test('an outage that begins just before the hourly write is not taken for a brok
     expect(story.pages.join()).toContain('not served');
   }));
 
-test.each<[readonly Word[], boolean]>([
+test.each<[readonly ShapeWord[], boolean]>([
   [['replica', 'eks', 'arc', 'name'], true],
   [['no-db', 'fn', 'cdn', 'switch'], true],
   [['aurora', 'asg', 'accelerator', 'both'], true],

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import type { Word } from '../stories/shape.ts';
+import type { ShapeWord } from '../stories/shape.ts';
 
 export type Edit = (app: ApplicationConfig) => Partial<ApplicationConfig>;
 /** Does what a fix says. `deploy` edits muster.yaml, and deploys Muster afterwards. */
@@ -9,9 +9,9 @@ export type Follow = (world: World, fix: string, deploy: (edit: Edit) => void) =
 
 export interface AdviceCase {
   /** Home is us-east-1, so no record can be changed once it is lost. */
-  readonly shape: readonly Word[];
+  readonly shape: readonly ShapeWord[];
   /** The shape of a second application, the blog. */
-  readonly neighbour?: readonly Word[];
+  readonly neighbour?: readonly ShapeWord[];
   readonly file?: Edit;
   /** An edit of muster.yaml that is deployed after the account was built from `file`. */
   readonly mismatch?: Edit;

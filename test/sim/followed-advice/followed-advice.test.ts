@@ -6,10 +6,10 @@ import { ended, failbackByTwo, lastOf } from '../../../sandbox/rehearsal/scenari
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { loseHome, promote } from '../break-each/plays.ts';
-import { inShop } from '../broken-standby/account.ts';
+import { withShopChange } from '../broken-standby/account.ts';
 import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
-import { eventsOf, START_MS, type Stage, setStage } from '../world.ts';
+import { listStreamEvents, START_MS, type Stage, setStage } from '../world.ts';
 import { changeCheck, changeSet, getShop, nameCache, readSet, resolve } from './account.ts';
 import type { AdviceCase, Edit, Follow } from './advice-case.ts';
 import { BUCKET, DATA_CASES, storeInvoice } from './data-cases.ts';
@@ -21,7 +21,9 @@ const CASES = { ...TRAFFIC_CASES, ...SETUP_CASES, ...DATA_CASES };
 
 async function runReadiness({ world, play }: Stage): Promise<readonly ReadinessFinding[]> {
   await play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
-  const event = eventsOf(world, world.streams.ready('shop')).findLast((one) => one.type === 'readiness-changed');
+  const event = listStreamEvents(world, world.streams.ready('shop')).findLast(
+    (one) => one.type === 'readiness-changed',
+  );
   if (event === undefined) throw new Error('readiness has recorded nothing');
   return event.data.state.findings;
 }
@@ -32,7 +34,7 @@ async function followFixes(
 ): Promise<void> {
   let { config } = stage;
   const deploy = async (edit: Edit): Promise<void> => {
-    const next = await loadScenarioDeployment(config, { name: 'followed', config: inShop(edit) }, 'direct');
+    const next = await loadScenarioDeployment(config, { name: 'followed', config: withShopChange(edit) }, 'direct');
     stage.world.deployment.define(next.config, next.artifacts, () => true);
     config = next.config;
   };
@@ -53,7 +55,7 @@ const PROMOTE_LIMIT_S = 840;
 
 test.each(Object.entries(CASES))('users are served after the loss of home and the fixes for %s', async (_, advice) => {
   const { shape, neighbour, file = () => ({}), changes = {} } = advice;
-  const config = inShop(file)(
+  const config = withShopChange(file)(
     buildShape(['aurora', 'ecs', ...shape, `home=${HOME}`], ...(neighbour ? [neighbour] : [])),
   );
   const stage = await setStage('1', () => config, [], { start_ms: START_MS, changes });
@@ -102,7 +104,7 @@ test('a failback brings users home after the fix for a dead address', async () =
 // The watcher reports failed copies, and readiness does not.
 test('the standby has every object after the fix for failed copies', async () => {
   const failures = await tellStory(
-    inShop(BUCKET.file)(buildShape(['aurora', 'ecs', 'stop', `home=${HOME}`])),
+    withShopChange(BUCKET.file)(buildShape(['aurora', 'ecs', 'stop', `home=${HOME}`])),
     async (story) => {
       const { world } = story;
       world.services.s3.failCopies('files-a');

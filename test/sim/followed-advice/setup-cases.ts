@@ -6,7 +6,7 @@ import { SIDES, type Side } from '../../../core/base/side.ts';
 import type { StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { HOME } from '../../sandbox/world/bare-world.ts';
-import type { Word } from '../stories/shape.ts';
+import type { ShapeWord } from '../stories/shape.ts';
 import {
   callRoute53,
   changeCheck,
@@ -23,7 +23,7 @@ import { extract } from './printed.ts';
 import { getTarget, pasteFix, setTrafficKeys, withTraffic } from './traffic-cases.ts';
 
 /** Users move only if Muster changes the record, which Route 53 still allows after the loss of this home. */
-const BY_RECORD: readonly Word[] = ['record', 'home=us-east-2'];
+const BY_RECORD: readonly ShapeWord[] = ['record', 'home=us-east-2'];
 
 function getStopTraffic(world: World): StopTraffic {
   const { traffic } = getShop(world).config;

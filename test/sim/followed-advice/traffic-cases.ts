@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import type { Word } from '../stories/shape.ts';
+import type { ShapeWord } from '../stories/shape.ts';
 import {
   changeAlias,
   changeCheck,
@@ -17,7 +17,7 @@ import {
 import type { AdviceCase, Edit, Follow } from './advice-case.ts';
 import { extract, paste } from './printed.ts';
 
-const PAIR: readonly Word[] = ['record', 'failover'];
+const PAIR: readonly ShapeWord[] = ['record', 'failover'];
 export const pasteFix: Follow = (world, fix) => paste(world, fix);
 export const getTarget = (world: World, side: Side): string => getShop(world).config.traffic[side].target;
 const probe = (world: World, side: Side, FullyQualifiedDomainName: string): void =>

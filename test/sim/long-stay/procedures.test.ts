@@ -3,21 +3,21 @@ import { loadArtifacts } from '../../../cli/artifacts.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { getOtherSide } from '../../../core/base/side.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { buildHome, deployNewHome, pointPrimaryHome, replaceMuster, setCapacity } from './by-hand.ts';
 import { playStay } from './stay.ts';
 
 const [HOME, STANDBY, THIRD] = ['us-east-2', 'us-west-2', 'eu-west-1'];
 const READY = 'shop is ready to promote';
 
-const buildThirdHome = (words: readonly Word[]): Config =>
+const buildThirdHome = (words: readonly ShapeWord[]): Config =>
   JSON.parse(JSON.stringify(buildShape([...words, `home=${THIRD}`])).replaceAll('shop-a', 'shop-c'));
 
-test.each<Word[]>([
+test.each<ShapeWord[]>([
   ['aurora-cluster', 'stop'],
   ['replica', 'record'],
 ])('procedure B replaces a lost home: %s, %s', async (...kinds) => {
-  const words: Word[] = [...kinds, 'ecs', 'worker'];
+  const words: ShapeWord[] = [...kinds, 'ecs', 'worker'];
   const next = buildThirdHome(words);
   await playStay(buildShape(words), next, async (stay) => {
     await stay.loseHomeAndPromote();
@@ -44,7 +44,7 @@ test.each<Word[]>([
 });
 
 test('Muster watches a home that people have moved by hand after a failback', async () => {
-  const words: Word[] = ['aurora-cluster', 'stop', 'ecs'];
+  const words: ShapeWord[] = ['aurora-cluster', 'stop', 'ecs'];
   const next = buildThirdHome(words);
   await playStay(buildShape(words), next, async (stay) => {
     await stay.run('promote', STANDBY);
@@ -65,27 +65,30 @@ test('Muster watches a home that people have moved by hand after a failback', as
   });
 });
 
-test.each<Word>(['aurora-cluster', 'replica'])('procedure C swaps the sides, and no write fails: %s', async (kind) => {
-  const config = buildShape([kind, 'record', 'ecs', 'worker']);
-  const swapped: Config = JSON.parse(
-    JSON.stringify(config)
-      .replaceAll(/"(home|standby)":/g, (_, side) => `"${getOtherSide(side)}":`)
-      .replace(`sns:${STANDBY}`, `sns:${HOME}`),
-  );
-  const artifacts = await loadArtifacts(swapped, 'direct');
-  await playStay(config, swapped, async (stay) => {
-    await stay.loseHomeAndPromote();
-    stay.world.wake(HOME);
-    await stay.wait(5);
-    await (kind === 'replica' ? stay.run('reprotect', HOME) : stay.skip(45));
-    await stay.wait(3);
-    expect(await stay.type('may-deploy shop')).toMatchObject({ status: 0 });
-    const start_ms = stay.world.clock.now_ms();
-    await replaceMuster(stay, swapped, artifacts);
-    await setCapacity(stay, HOME, 'idle');
-    await stay.wait(5);
-    expect(await stay.readStatus()).toContain(`${READY} to ${HOME}`);
-    expect(stay.measureOutage_s(start_ms)).toBe(0);
-    await stay.loseHomeAndPromote();
-  });
-});
+test.each<ShapeWord>(['aurora-cluster', 'replica'])(
+  'procedure C swaps the sides, and no write fails: %s',
+  async (kind) => {
+    const config = buildShape([kind, 'record', 'ecs', 'worker']);
+    const swapped: Config = JSON.parse(
+      JSON.stringify(config)
+        .replaceAll(/"(home|standby)":/g, (_, side) => `"${getOtherSide(side)}":`)
+        .replace(`sns:${STANDBY}`, `sns:${HOME}`),
+    );
+    const artifacts = await loadArtifacts(swapped, 'direct');
+    await playStay(config, swapped, async (stay) => {
+      await stay.loseHomeAndPromote();
+      stay.world.wake(HOME);
+      await stay.wait(5);
+      await (kind === 'replica' ? stay.run('reprotect', HOME) : stay.skip(45));
+      await stay.wait(3);
+      expect(await stay.type('may-deploy shop')).toMatchObject({ status: 0 });
+      const start_ms = stay.world.clock.now_ms();
+      await replaceMuster(stay, swapped, artifacts);
+      await setCapacity(stay, HOME, 'idle');
+      await stay.wait(5);
+      expect(await stay.readStatus()).toContain(`${READY} to ${HOME}`);
+      expect(stay.measureOutage_s(start_ms)).toBe(0);
+      await stay.loseHomeAndPromote();
+    });
+  },
+);

@@ -1,7 +1,7 @@
 import { describe, expect } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { EARLY_RUNS } from '../expected-runs.ts';
-import { calls, capacity, playRows, type Run } from '../runs.ts';
+import { countCalls, getCapacity, playRows, type Run } from '../runs.ts';
 
 const operationOf = ({ world, result }: Run): Operation => {
   const operation = world.operation(result.operation ?? '');
@@ -23,19 +23,19 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
   'failover-cancelled-early': (run) => {
     expect(operationOf(run).ended?.why).toMatch(/Aurora/);
-    expect(calls(run, 'DeleteObject', 'ok')).toBe(1);
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
+    expect(countCalls(run, 'DeleteObject', 'ok')).toBe(1);
+    expect(getCapacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
     const shop = run.world.applications.find(({ name }) => name === 'shop')?.application;
     expect(shop?.write('us-east-1')).toMatchObject({ served: true, writer: 'us-east-1' });
   },
   'died-with-users-led-early': (run) => {
     expect(operationOf(run).home.fenceLifted).toMatchObject({ cause: 'home-writes', restores: true });
-    expect(calls(run, 'DeleteObject', 'ok')).toBe(1);
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
+    expect(countCalls(run, 'DeleteObject', 'ok')).toBe(1);
+    expect(getCapacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
   },
   'home-wakes-while-failing-over': (run) => {
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 0, orders: 0 });
-    expect(calls(run, 'DeleteObject', 'ok')).toBe(0);
+    expect(getCapacity(run, 'us-east-1')).toEqual({ web: 0, orders: 0 });
+    expect(countCalls(run, 'DeleteObject', 'ok')).toBe(0);
     // No user was moved early, and yet home wrote: its silence is no bound for the loss.
     expect(run.result.rpo_s === null || run.result.rpo_s >= (run.result.trueLoss_s ?? 0)).toBe(true);
   },

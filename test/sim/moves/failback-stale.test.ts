@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { play } from '../runs.ts';
+import { playListedScenario } from '../runs.ts';
 import { playWays, STALE_WAYS } from '../ways-home.ts';
 
 playWays(STALE_WAYS);
 
 test('a failback takes a second snapshot if a client is still connected after the first', async () => {
-  const { result, world } = await play('client-after-snapshot');
+  const { result, world } = await playListedScenario('client-after-snapshot');
   const snapshotCalls = result.calls.filter(({ action }) => action === 'CreateDBClusterSnapshot');
   expect(snapshotCalls).toHaveLength(2);
   const toDo = world.operationIds().flatMap((id) => world.operation(id)?.ended?.report?.toDo ?? []);

@@ -3,14 +3,14 @@ import type { ApplicationFault } from '../../../sandbox/application/fault.ts';
 import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
 import { waitForEndOrQuestion } from '../exits/steps.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
-const SHAPE: readonly Word[] = ['aurora', 'ecs', 'stop'];
+const SHAPE: readonly ShapeWord[] = ['aurora', 'ecs', 'stop'];
 const DOUBT = 'the health check passes, but a test write gets HTTP 500';
 const SERVED = /Users are served|shop serves users (from|again)|serves users, but|[Hh]ealthy again/;
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+async function play(words: readonly ShapeWord[], tell: (story: Story) => Promise<void>): Promise<void> {
   expect(await tellStory(buildShape(words), tell)).toEqual([]);
 }
 
@@ -125,7 +125,7 @@ test('an armed application is not called served in a standby that has its users 
     await story.people.attend('approve', 10);
   }));
 
-test.each<Word>(['aurora', 'no-db'])('hanging writes do not delay an armed promote: %s', async (database) => {
+test.each<ShapeWord>(['aurora', 'no-db'])('hanging writes do not delay an armed promote: %s', async (database) => {
   const delays_ms: number[] = [];
   for (const more of [['no-write-url'], []] as const) {
     const failures = await tellStory(buildShape([database, 'ecs', 'stop', 'armed', ...more]), async (story) => {

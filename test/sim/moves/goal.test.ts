@@ -1,6 +1,6 @@
 import { describe, expect } from 'vitest';
 import { GOAL_RUNS } from '../expected-runs.ts';
-import { calls, capacity, playRows, type Run } from '../runs.ts';
+import { countCalls, getCapacity, playRows, type Run } from '../runs.ts';
 
 const operationOf = ({ world, result }: Run) => world.operation(result.operation ?? '');
 const reportOf = (run: Run): string => operationOf(run)?.ended?.report?.notes.join('\n') ?? '';
@@ -16,7 +16,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   'capacity-set-back': (run) => {
     expect(noticesOf(run)).toContain('nightly-down');
     expect(stepOf(run, 'scale-out')?.outcome).toBe('done');
-    expect(capacity(run, 'us-west-2')).toEqual({ web: 6, orders: 3 });
+    expect(getCapacity(run, 'us-west-2')).toEqual({ web: 6, orders: 3 });
     expect(reportOf(run)).toContain('nightly-down');
     const orders = run.result.world.services.find((s) => s.region === 'us-west-2' && s.service === 'orders');
     expect(orders?.running).toBe(3);
@@ -31,7 +31,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(reportOf(run)).toContain('5 of 6');
   },
   'route-53-api-down-after-change': (run) => {
-    expect(calls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
+    expect(countCalls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
     // One for each of the plan's two checks, one before the change, one in verify; none while resolvers are waited for.
     expect(run.result.calls.filter((call) => call.action === 'ListResourceRecordSets')).toHaveLength(4);
     expect(operationOf(run)?.steps.get('switch-traffic')?.pause).toBeUndefined();
@@ -43,7 +43,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(stepOf(run, 'switch-traffic')?.detail).toMatch(/192\.0\.2\.\d+, 192\.0\.2\.\d+/);
   },
   'several-names': (run) => {
-    expect(calls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
+    expect(countCalls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
     const { world } = run;
     for (const name of ['blog.example.com', 'www.blog.example.com']) {
       const { records } = world.route53.resolverAnswer('1.1.1.1', name, 'A', world.clock.now_ms());

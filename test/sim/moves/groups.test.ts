@@ -16,7 +16,7 @@ import { findOperation, IN_WAVES, listRequested, withGroup } from '../../../sand
 import { answersFor, atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { confirms, hasField, isAskedAgain, isChecking, offers } from '../../../sandbox/rehearsal/seen.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import { calls, play, playScenario, type Run } from '../runs.ts';
+import { countCalls, playListedScenario, playScenario, type Run } from '../runs.ts';
 
 const listRoots = ({ world }: Run) =>
   world.slack.workspace.messages
@@ -36,7 +36,7 @@ const ALL_MOVED = { identity: 'succeeded', shop: 'succeeded', blog: 'succeeded' 
 const ASKED = { application: 'all', reason: 'us-east-1 does not answer' };
 
 test('a group promote needs one request, one approval and one Slack message', async () => {
-  const run = await play('group');
+  const run = await playListedScenario('group');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(run.result.group).toMatchObject({ requests: 1, approvals: [{ by: 'ana' }, { by: 'bo' }] });
   const hashes = Object.keys(ALL_MOVED).flatMap((name) => listVotes(run.world, name).map(({ groupHash }) => groupHash));
@@ -46,7 +46,7 @@ test('a group promote needs one request, one approval and one Slack message', as
 });
 
 test('a group’s second wave moves only after the first wave serves users', async () => {
-  const run = await play('group-in-waves');
+  const run = await playListedScenario('group-in-waves');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   const [identity, ...later] = run.result.group?.applications ?? [];
   for (const { name, movedAt_s } of later) {
@@ -57,7 +57,7 @@ test('a group’s second wave moves only after the first wave serves users', asy
 });
 
 test('an application that fails during a group promote gets its own Slack message', async () => {
-  const run = await play('group-one-fails');
+  const run = await playListedScenario('group-one-fails');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(listCalls(run, 'DECISION NEEDED')).toHaveLength(1);
   expect(listRoots(run).map(({ text }) => /promote of (the group )?(\w+)/.exec(text)?.[2])).toEqual([
@@ -69,15 +69,15 @@ test('an application that fails during a group promote gets its own Slack messag
 });
 
 test('aborting a group promote does not stop applications past their point of no return', async () => {
-  const run = await play('group-aborted');
+  const run = await playListedScenario('group-aborted');
   expect(getOutcomes(run)).toEqual({ identity: 'succeeded', shop: 'aborted', blog: 'aborted' });
-  expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
+  expect(countCalls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
   const answer = run.world.person(CHEN).screen();
   expect(answer).toMatch(/aborting 2 operations of the group all: shop, blog.*go on: identity/s);
 });
 
 test('when a group’s approval expires, one new approval covers all waiting applications', async () => {
-  const run = await play('group-approval-aged');
+  const run = await playListedScenario('group-approval-aged');
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(listCalls(run, 'APPROVAL NEEDED')).toHaveLength(1);
   expect(listRoots(run)).toHaveLength(1);
@@ -87,12 +87,12 @@ test('when a group’s approval expires, one new approval covers all waiting app
 });
 
 test('a group promote succeeds for two applications that use the same listener and cache', async () => {
-  const run = await play('group-shared-listener');
+  const run = await playListedScenario('group-shared-listener');
   expect(getOutcomes(run)).toEqual({ shop: 'succeeded', blog: 'succeeded' });
   const created = run.result.calls.filter(({ action }) => action === 'CreateRule');
   // One rule before each of the listener's five.
   expect(created.map(({ outcome }) => outcome)).toEqual(Array(5).fill('ok'));
-  expect(calls(run, 'FailoverGlobalReplicationGroup', 'ok')).toBe(1);
+  expect(countCalls(run, 'FailoverGlobalReplicationGroup', 'ok')).toBe(1);
   expect(run.world.services.caches.primaryOf(run.app.caches?.[0]?.globalDatastore ?? '')).toBe(STANDBY);
 });
 

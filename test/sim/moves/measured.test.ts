@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { getTotalOutage_s } from '../../../core/engine/report.ts';
 import { formatMeasuredDowntime } from '../../../core/slack/messages/measured.ts';
 import { outage as outageOfUsers } from '../../../sandbox/application/user.ts';
-import { play } from '../runs.ts';
+import { playListedScenario } from '../runs.ts';
 
 /** What Muster says that a move cost, beside what its users went through: it may know less, and claims nothing else. */
 test.each([
@@ -15,7 +15,7 @@ test.each([
 ])(
   'the reported downtime and data loss agree with the simulator’s true values: %s, seed %s',
   async (scenario, seed) => {
-    const { result, world, app } = await play(scenario, seed);
+    const { result, world, app } = await playListedScenario(scenario, seed);
     const { measured, rto_s: truth_s, rpo_s, trueLoss_s } = result;
     const outage = measured?.outage;
     if (outage == null || truth_s === null || trueLoss_s === null)

@@ -4,16 +4,16 @@ import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { approveTheMove, ended, lastOf } from '../../../sandbox/rehearsal/scenarios/failback.ts';
 import { standbyWakesAfterForceHome } from '../../../sandbox/rehearsal/scenarios/moved-home.ts';
 import { hasField, isChecking } from '../../../sandbox/rehearsal/seen.ts';
-import { capacity, play, playScenario } from '../runs.ts';
+import { getCapacity, playListedScenario, playScenario } from '../runs.ts';
 
 test.each(['standby-wakes-after-force-home', 'moved-back-in-the-bake'])(
   'Muster stops the standby’s workers after the application was moved home manually: %s',
   async (name) => {
-    const run = await play(name);
+    const run = await playListedScenario(name);
     const { result, world } = run;
     expect(result.world).toMatchObject({ writerRegion: HOME, trafficRegion: HOME });
-    expect(capacity(run, HOME)).toEqual({ web: 6, orders: 3 });
-    expect(capacity(run, 'us-west-2')['orders']).toBe(0);
+    expect(getCapacity(run, HOME)).toEqual({ web: 6, orders: 3 });
+    expect(getCapacity(run, 'us-west-2')['orders']).toBe(0);
     const posts = result.channel.filter(({ text }) => text.includes('outside Muster'));
     expect(posts.map(({ text }) => text.replace(/^(<@\w+> )*/, ''))).toEqual([
       'shop was moved to us-east-1 outside Muster. Its workers in us-west-2 are stopped. Type `/dr failback shop` in the channel.',

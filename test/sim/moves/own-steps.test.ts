@@ -11,7 +11,7 @@ import {
 } from '../../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { OWN_QUESTION, OWN_STEP_SCENARIOS, withSteps } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
-import { play, playScenario, type Run } from '../runs.ts';
+import { playListedScenario, playScenario, type Run } from '../runs.ts';
 import { expectWay, OWN_WAY } from '../ways-home.ts';
 
 function getStep({ result }: Run, id: string) {
@@ -32,7 +32,7 @@ const vary = (name: string, change: (scenario: Scenario) => Partial<Scenario>): 
 };
 
 test('each custom step runs at its configured point in a forced promote', async () => {
-  const run = await play('own-steps');
+  const run = await playListedScenario('own-steps');
   expect(run.result.outcome).toBe('succeeded');
   expect(listCalls(run)).toEqual(['run capacity again', 'run capacity again', 'run capacity done', 'run served done']);
   const [first, second] = run.world.ownCalls;
@@ -58,7 +58,7 @@ test('each custom step runs at its configured point in a forced promote', async 
 });
 
 test('a custom step’s failed function is called again only after Retry', async () => {
-  const run = await play('own-step-fails');
+  const run = await playListedScenario('own-step-fails');
   expect(run.result.outcome).toBe('succeeded');
   expect(listCalls(run).slice(1, -1)).toEqual(['run ready failed', 'run ready throws', 'run ready done']);
   expect(run.world.operation(run.result.operation ?? '')?.steps.get('own-ready')?.retryCount).toBe(2);
@@ -66,20 +66,20 @@ test('a custom step’s failed function is called again only after Retry', async
 });
 
 test('a custom step pauses at its time limit if its function never responds', async () => {
-  const run = await play('own-step-silent');
+  const run = await playListedScenario('own-step-silent');
   expect([run.result.outcome, getStep(run, 'own-ready').outcome]).toEqual(['succeeded', 'skipped']);
   expect(readChannel(run)).toMatch(/not finished after 3 min: shop-dns in us-west-2: no answer/);
 });
 
 test('aborting a planned move undoes its custom `capacity` step', async () => {
-  const run = await play('own-step-undone');
+  const run = await playListedScenario('own-step-undone');
   expect([run.result.outcome, run.result.world.writerRegion]).toEqual(['aborted', HOME]);
   expect(listCalls(run)).toEqual(['run capacity again', 'run capacity failed', 'undo capacity done']);
   expect(readChannel(run)).toMatch(/Rolled back: .*function shop-pods in us-west-2: undone/);
 });
 
 test('a custom step’s failed undo is reported and retried', async () => {
-  const run = await play('own-step-undone-later');
+  const run = await playListedScenario('own-step-undone-later');
   expect(listCalls(run).slice(1)).toEqual(['undo capacity failed', 'undo capacity again', 'undo capacity done']);
   expect(readChannel(run)).toMatch(/NOT rolled back.* function shop-pods .*the provider refused/);
 });
@@ -99,7 +99,7 @@ test('an abort waits for a running custom step before it undoes the step', async
 });
 
 test('users see the maintenance page until the custom `ready` step is done', async () => {
-  const run = await play('own-step-page');
+  const run = await playListedScenario('own-step-page');
   const ready = getStep(run, 'own-ready');
   expect(run.result.outcome).toBe('succeeded');
   expect(run.result.page?.from_s).toBeLessThan(ready.startedAt_s);
@@ -107,7 +107,7 @@ test('users see the maintenance page until the custom `ready` step is done', asy
 });
 
 test('a failback invokes the custom steps’ functions in the home region', async () => {
-  const run = await play(OWN_WAY.scenario);
+  const run = await playListedScenario(OWN_WAY.scenario);
   expectWay(OWN_WAY, run);
   const calls = run.world.ownCalls.filter(({ kind }) => kind === 'failback');
   expect(calls).toMatchObject(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
-import { newestOperation, START_MS, setStage } from '../world.ts';
+import { getNewestOperationId, START_MS, setStage } from '../world.ts';
 
 test('a failback right after DONE does not count the promote’s outage as its downtime', async () => {
   const { config, world, script, pass, play } = await setStage('1', undefined, [], {
@@ -17,7 +17,7 @@ test('a failback right after DONE does not count the promote’s outage as its d
   await pass(2);
   world.wake('us-east-1');
   expect(await move('failback', 'us-east-1')).toBe(true);
-  const outage = world.operation(newestOperation(world))?.ended?.report?.outage;
+  const outage = world.operation(getNewestOperationId(world))?.ended?.report?.outage;
   expect(Date.parse(outage?.since ?? '')).toBeGreaterThan(promoted_ms);
   expect(outage?.most_s).toBeLessThan(300);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MUSTER_RUNS } from '../expected-runs.ts';
-import { capacity, play, playRows, type Run } from '../runs.ts';
+import { getCapacity, playListedScenario, playRows, type Run } from '../runs.ts';
 
 /** What a run must show beyond its row. */
 const MORE: Readonly<Record<string, (run: Run) => void>> = {
@@ -8,10 +8,10 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(run.result.rpo_s).toBe(0);
     expect(run.result.trueLoss_s).toBe(0);
     // It keeps its capacity for the bake: moving back takes no scale-out.
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
+    expect(getCapacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
   },
   declined: (run) => {
-    expect(capacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
+    expect(getCapacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
   },
   'slack-down-mid-run': (run) => {
     const root = run.world.slack.workspace.messages
@@ -72,7 +72,7 @@ playRows(MUSTER_RUNS, MORE);
 test.each(['step-lambda-dies', 'abort-before-no-return'])(
   'the same seed gives a byte-identical simulation result: %s',
   async (scenario) => {
-    const [one, two] = [await play(scenario, '7'), await play(scenario, '7')];
+    const [one, two] = [await playListedScenario(scenario, '7'), await playListedScenario(scenario, '7')];
     expect(JSON.stringify(two.result)).toBe(JSON.stringify(one.result));
   },
 );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { PROMOTE_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 import { AWS_RUNS, ELSEWHERE, EVERY_RUN } from '../expected-runs.ts';
-import { calls, capacity, overlaps, playRows, type Run } from '../runs.ts';
+import { countCalls, getCapacity, overlaps, playRows, type Run } from '../runs.ts';
 
 test('every scenario has an expected run, or a test file of its own', () => {
   const rows = EVERY_RUN.map((row) => row.scenario);
@@ -42,7 +42,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
       bounds: [expect.stringMatching(/^web/), expect.stringMatching(/^orders/)],
     });
     expect(operation?.notes.map(({ note }) => note.kind)).toContain('scaling-bounds-set');
-    expect(capacity(run, 'us-west-2')).toEqual({ web: 6, orders: 3 });
+    expect(getCapacity(run, 'us-west-2')).toEqual({ web: 6, orders: 3 });
   },
   'standby-metrics-silent': ({ world, result }) => {
     const operation = world.operation(result.operation ?? '');
@@ -61,11 +61,11 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   'switchover-stuck': (run) => {
     const operation = run.world.operation(run.result.operation ?? '');
     expect(operation?.rounds.map((round) => round.decision?.outcome)).toEqual(['approved', 'approved']);
-    expect(calls(run, 'FailoverGlobalCluster', 'InvalidGlobalClusterStateFault')).toBeGreaterThan(0);
-    expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
+    expect(countCalls(run, 'FailoverGlobalCluster', 'InvalidGlobalClusterStateFault')).toBeGreaterThan(0);
+    expect(countCalls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
     expect(operation?.notes.map(({ note }) => note.kind)).toContain('failover-waits-for-switchover');
     // Scaled in by the operation, or already set to 0 by the reconciler, which fences a forced move later.
-    expect(capacity(run, 'us-east-1')['web']).toBeLessThanOrEqual(1);
+    expect(getCapacity(run, 'us-east-1')['web']).toBeLessThanOrEqual(1);
   },
   detach: ({ world, result }) => {
     const endpoint = world.services.rds.endpointOf('us-west-2', 'shop-usw2') ?? 'none';
@@ -74,7 +74,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(result.channel.map((message) => message.text).join('\n')).toContain(endpoint);
   },
   record: (run) => {
-    expect(calls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
+    expect(countCalls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
     const operation = run.world.operation(run.result.operation ?? '');
     expect(operation?.facts.notices.join()).toMatch(/Route 53.*us-east-1/);
   },
@@ -89,9 +89,9 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(rounds[1]?.plan.maxLoss_s).toBeGreaterThan(140);
   },
   'abort-before-no-return': (run) => {
-    expect(calls(run, 'UpdateService', 'ok')).toBeGreaterThan(4);
-    expect(capacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
-    expect(capacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
+    expect(countCalls(run, 'UpdateService', 'ok')).toBeGreaterThan(4);
+    expect(getCapacity(run, 'us-east-1')).toEqual({ web: 6, orders: 3 });
+    expect(getCapacity(run, 'us-west-2')).toEqual({ web: 1, orders: 0 });
   },
 };
 

@@ -4,13 +4,13 @@ import { withoutScaleOut } from '../../../sandbox/explorer/settings/drill-settin
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { answersFor, atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
 
 interface Team {
-  readonly words: readonly Word[];
+  readonly words: readonly ShapeWord[];
   /** In a control, only the health endpoint needs the writer. */
   readonly isControl?: boolean;
   readonly change?: (shop: ApplicationConfig) => Partial<ApplicationConfig>;
@@ -65,7 +65,7 @@ function delayTargets({ app, world }: Story, start_s: number): void {
   });
 }
 
-test.each<[Word[], number]>([
+test.each<[ShapeWord[], number]>([
   [['asg'], 150],
   [['eks'], 150],
   [['ecs', 'cold'], 300],

@@ -7,13 +7,13 @@ import type { RunningApplication } from '../../../sandbox/world/applications.ts'
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import type { FaultOf } from '../../../simulator/aws/latency.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 export const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
-export const OWNER: readonly Word[] = ['aurora-cluster', 'ecs', 'stop'];
-export const USER: readonly Word[] = ['no-db', 'ecs', 'stop'];
-const DATABASE: readonly Word[] = ['aurora-cluster', 'no-compute', 'stop', 'no-write-url'];
+export const OWNER: readonly ShapeWord[] = ['aurora-cluster', 'ecs', 'stop'];
+export const USER: readonly ShapeWord[] = ['no-db', 'ecs', 'stop'];
+const DATABASE: readonly ShapeWord[] = ['aurora-cluster', 'no-compute', 'stop', 'no-write-url'];
 const SAMPLES_PER_MINUTE = 12;
 
 interface Fleet {
@@ -21,7 +21,7 @@ interface Fleet {
   readonly changes: SeedChanges;
 }
 
-function buildWave(...applications: readonly (readonly Word[])[]): Config {
+function buildWave(...applications: readonly (readonly ShapeWord[])[]): Config {
   const config = buildShape(...applications);
   return { ...config, groups: { all: [Object.keys(config.applications)] } };
 }
@@ -39,7 +39,7 @@ export function changeApp(
 }
 
 /** `blog` is only the second database of `shop`, behind its load balancers. Readiness cannot see the link. */
-export function buildTwoDatabases(shop: readonly Word[] = OWNER): Fleet {
+export function buildTwoDatabases(shop: readonly ShapeWord[] = OWNER): Fleet {
   const changes = { usedDatabases: { shop: ['blog'] }, areUsedDatabasesSecret: true } as const;
   return changeApp({ config: buildWave(shop, DATABASE), changes }, 'blog', ({ traffic, verify }) => ({
     traffic: JSON.parse(JSON.stringify(traffic).replaceAll('"target":"blog', '"target":"shop')),
@@ -54,7 +54,7 @@ export const buildThreeDatabases = (): Fleet => ({
 });
 
 /** `blog` writes to the database of `shop`, as readiness sees. */
-export const buildTwoUsers = (shop: readonly Word[] = OWNER, blog: readonly Word[] = USER): Fleet => ({
+export const buildTwoUsers = (shop: readonly ShapeWord[] = OWNER, blog: readonly ShapeWord[] = USER): Fleet => ({
   config: buildWave(shop, blog),
   changes: { usedDatabases: { blog: ['shop'] } },
 });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { releaseImage } from '../../../sandbox/world/releases.ts';
-import { play } from '../runs.ts';
+import { playListedScenario } from '../runs.ts';
 import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
 import { expectWay, LONG_STAY_WAY } from '../ways-home.ts';
 
 test('after 30 days and a release, people are warned of the old image, and fail back with the new one', async () => {
-  const run = await play(LONG_STAY_WAY.scenario);
+  const run = await playListedScenario(LONG_STAY_WAY.scenario);
   expectWay(LONG_STAY_WAY, run);
   const [promote, dismissed, failback] = run.world
     .operationIds()

@@ -7,7 +7,7 @@ import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import { lastOf } from '../../../sandbox/rehearsal/scenarios/failback.ts';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
 import { listRoleGrants } from '../../infra/fleet-grants.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { playWorld } from '../world.ts';
 import { deployManual, setRecord, toManual } from './manual-team.ts';
 import { readView, readViews, typeCommand } from './slack-views.ts';
@@ -120,7 +120,7 @@ test('behind a proxy, users are not called served if only the writer and the ser
 });
 
 const EXAMPLE = readFileSync('examples/configs/aurora.yaml', 'utf8');
-const MANUAL_CONFIG = readText(`${toManual(EXAMPLE)}    mode: drill\n`);
+const MANUAL_CONFIG = parseConfigOrThrow(`${toManual(EXAMPLE)}    mode: drill\n`);
 
 test('the strategy manual adds no right on Route 53 to the reads of readiness', () => {
   const grants = listRoleGrants(MANUAL_CONFIG)
@@ -130,7 +130,7 @@ test('the strategy manual adds no right on Route 53 to the reads of readiness', 
 });
 
 test('an application changes from manual to record, keeps its history, and is promoted', async () => {
-  const config = readText(EXAMPLE);
+  const config = parseConfigOrThrow(EXAMPLE);
   const [artifacts, manualArtifacts] = [
     await loadArtifacts(config, 'direct'),
     await loadArtifacts(MANUAL_CONFIG, 'direct'),

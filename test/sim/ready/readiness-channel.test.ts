@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
-import { eventsOf } from '../world.ts';
+import { listStreamEvents } from '../world.ts';
 
 test('findings go to the main channel despite `selfTestChannel`, and only a lasting refusal rings the alarm', async () => {
   const shape = buildShape(['aurora', 'ecs']);
@@ -20,7 +20,7 @@ test('findings go to the main channel despite `selfTestChannel`, and only a last
         channels: spec.channels.map((one) => (one.id === channel ? { ...one, restriction: 'restricted_action' } : one)),
       };
       expect(await runChecks()).toBeDefined();
-      expect(JSON.stringify(eventsOf(world, world.streams.ready(app.name)))).toContain('L-3032A538');
+      expect(JSON.stringify(listStreamEvents(world, world.streams.ready(app.name)))).toContain('L-3032A538');
 
       workspace.spec = spec;
       faults.set('503');

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
-import { eventsOf, setStage } from '../world.ts';
+import { listStreamEvents, setStage } from '../world.ts';
 
 test('readiness reports a finding if no ARC cluster endpoint responds', async () => {
   const { world, play } = await setStage('readiness-controls', byControls);
   const found = async (): Promise<readonly string[]> => {
     await play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
-    const newest = eventsOf(world, world.streams.ready('shop')).at(-1);
+    const newest = listStreamEvents(world, world.streams.ready('shop')).at(-1);
     if (newest?.type !== 'readiness-changed') throw new Error('the check wrote nothing');
     return newest.data.state.findings.filter(({ checks }) => checks.includes('routing-controls')).map(({ id }) => id);
   };

@@ -6,7 +6,7 @@ import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import type { View } from '../../../simulator/slack/model.ts';
 import { nameCache } from '../followed-advice/account.ts';
 import { commandRequest } from '../requests.ts';
-import { eventsOf, newestOperation, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 let stage: Stage;
 beforeAll(async () => {
@@ -15,7 +15,7 @@ beforeAll(async () => {
 
 /** As the schedule calls it, every hour. */
 const look = () => stage.play(() => stage.world.lambda.invoke(STANDBY, 'muster-readiness', {}));
-const written = (name: string) => eventsOf(stage.world, stage.world.streams.ready(name));
+const written = (name: string) => listStreamEvents(stage.world, stage.world.streams.ready(name));
 const posted = () => stage.world.slack.workspace.messages.in(stage.config.slack.channel);
 
 const found = (): readonly ReadinessFinding[] => {
@@ -110,7 +110,7 @@ test(
     const looked = written('_runs').length;
     await look();
     expect(written('_runs')).toHaveLength(looked);
-    const id = newestOperation(world);
+    const id = getNewestOperationId(world);
     const preflight = () => world.operation(id)?.steps.get('preflight');
     await stage.play(() => approve(script, world.person(BO)));
     await stage.until(() => preflight()?.endedAt !== undefined, 900);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
-async function play(words: readonly Word[], tell: (story: Story) => Promise<void>): Promise<void> {
+async function play(words: readonly ShapeWord[], tell: (story: Story) => Promise<void>): Promise<void> {
   const changes = words.includes('armed') ? ({ stores: { areStrong: true } } as const) : {};
   expect(await tellStory(buildShape(['no-db', 'table', 'record', ...words]), tell, { changes })).toEqual([]);
 }

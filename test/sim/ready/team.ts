@@ -7,7 +7,7 @@ import type { RunningApplication } from '../../../sandbox/world/applications.ts'
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { NetworkFailure } from '../../../simulator/wire.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { setStage } from '../world.ts';
 
 /** No test reaches the hourly checks at minute 52, so each decides when they run. */
@@ -32,7 +32,7 @@ type ChooseFault = (request: Readonly<Record<'isStandby' | 'isProbe' | 'isWrite'
 export async function deployTeam(setup: Setup) {
   const { configText, name } = writeConfig(setup);
   const at = { start_ms: START_MS, isWatched: true, changes: setup.changes ?? {} } as const;
-  const stage = await setStage('ready', () => readText(configText), [], at);
+  const stage = await setStage('ready', () => parseConfigOrThrow(configText), [], at);
   const { world, config, script, play, pass, until } = stage;
   const app = world.applications.find((one) => one.name === name);
   if (app === undefined) throw new Error(`${setup.file} has no application ${name}`);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { inAnotherAccount } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
-import { eventsOf } from '../world.ts';
+import { listStreamEvents } from '../world.ts';
 
 const runChecks = ({ world, app }: Story) => world.lambda.invoke(app.config.standby, 'muster-readiness', {});
 
@@ -54,7 +54,7 @@ test('a lasting difference in another account is posted without a value, and the
     await story.wait(31);
     await runChecks(story);
     expect(story.readSlack()).toMatch(/0\.25 vCPUs instead of 2.*lacks variables that home has: PAYMENTS_KEY/s);
-    expect(JSON.stringify([story.readSlack(), eventsOf(world, world.streams.ready(app.name))])).not.toContain(
+    expect(JSON.stringify([story.readSlack(), listStreamEvents(world, world.streams.ready(app.name))])).not.toContain(
       'hunter2',
     );
 

@@ -5,7 +5,7 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
 import { listNeeds } from '../../infra/recorded-calls.ts';
-import { eventsOf, START_MS, setStage } from '../world.ts';
+import { listStreamEvents, START_MS, setStage } from '../world.ts';
 
 test.each<Setup>([
   { ec2: true, traffic: 'arc', listener: 'page', drillHost: true, switches: 'name', workers: 'all' },
@@ -18,7 +18,7 @@ test.each<Setup>([
   const at = { start_ms: START_MS, changes: buildSeedChanges(setup) };
   const { config, play, world } = await setStage('rights', configure, [], at);
   await play(() => sampleLoad(world));
-  expect(eventsOf(world, world.streams.ready('shop'))).toMatchObject([
+  expect(listStreamEvents(world, world.streams.ready('shop'))).toMatchObject([
     { data: { state: { standby: { state: 'serves' } } } },
   ]);
   await expectCallsAllowed({ config, needed: listNeeds(world.calls) });

@@ -7,7 +7,7 @@ import { throttled } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { homeRegionLost } from '../../../sandbox/rehearsal/scenarios/basic.ts';
 import { workers } from '../../../sandbox/rehearsal/scenarios/workers.ts';
 import type { CallRecord } from '../../../simulator/aws/faults.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 /** What an SDK adds to a request: its own name, and the checksum and length of a body. */
 function callOf({ userAgent: _, input, ...call }: CallRecord): object {
@@ -18,7 +18,7 @@ function callOf({ userAgent: _, input, ...call }: CallRecord): object {
 /** All that a run leaves behind, in the order in which it happened. */
 async function play(scenario: Scenario, seed: string, way: SdkTransport) {
   const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, way);
-  const { result, world } = await rehearsed({ scenario, seed, config, artifacts });
+  const { result, world } = await rehearseOrThrow({ scenario, seed, config, artifacts });
   return {
     result,
     calls: world.calls.map(callOf),

@@ -12,8 +12,8 @@ import { ROOT } from '../../contract/sources.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
 import { keepNeeds, SEED } from '../../infra/recorded-calls.ts';
 import { KINDS, usedIn } from '../operation-costs.ts';
-import { rehearsed } from '../rehearsed.ts';
-import { eventsOf } from '../world.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
+import { listStreamEvents } from '../world.ts';
 
 let config: Config;
 let artifacts: Artifacts;
@@ -26,7 +26,8 @@ interface Played {
   readonly result: RehearsalResult;
   readonly world: World;
 }
-const play = (scenario: Scenario, seed = SEED): Promise<Played> => rehearsed({ scenario, seed, config, artifacts });
+const play = (scenario: Scenario, seed = SEED): Promise<Played> =>
+  rehearseOrThrow({ scenario, seed, config, artifacts });
 
 /** The first play of a scenario; fifty clicks take some seconds of real time, so each is played no more than needed. */
 const plays = new Map<Scenario, Promise<Played>>();
@@ -67,7 +68,7 @@ describe('fifty simultaneous approvals', () => {
     ({ result, world } = await first(fiftyClicks));
   });
   const votes = () =>
-    eventsOf(world, world.streams.vote(result.operation ?? '')).flatMap((event) =>
+    listStreamEvents(world, world.streams.vote(result.operation ?? '')).flatMap((event) =>
       event.type === 'vote' ? [event.data] : [],
     );
 
@@ -78,7 +79,7 @@ describe('fifty simultaneous approvals', () => {
   });
 
   test('fifty simultaneous approvals cause one decision and one state machine execution', () => {
-    const decided = eventsOf(world, world.streams.op(result.operation ?? '')).filter(
+    const decided = listStreamEvents(world, world.streams.op(result.operation ?? '')).filter(
       (event) => event.type === 'approval-decided',
     );
     expect(decided).toHaveLength(1);

@@ -5,7 +5,7 @@ import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 import { briefingOf, offeredScenarios } from '../../../sandbox/browser/briefings.ts';
 import type { OutageRow } from '../../../sandbox/outages/row.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
-import { rehearsed } from '../rehearsed.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -58,7 +58,11 @@ test('the browser offers the outages with their assumptions, and scripted people
   const offered = offeredScenarios(config).filter(({ name }) => name.startsWith('outage-'));
   expect(offered.map(briefingOf)).toEqual(Array(7).fill(expect.stringContaining('is assumed')));
   const scenario = offered.find(({ name }) => name === 'outage-2025-10') as Scenario;
-  const { result } = await rehearsed({ ...(await loadWithDirectTransport(config, scenario)), scenario, seed: '1' });
+  const { result } = await rehearseOrThrow({
+    ...(await loadWithDirectTransport(config, scenario)),
+    scenario,
+    seed: '1',
+  });
   expect(result.outcome).toBe('succeeded');
 });
 

@@ -1,8 +1,11 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 
-/** One choice of an application. A shape has one word of each of the first three lines, and any of the others. */
-export type Word =
+/**
+ * One choice of an application. A shape takes at most one word from each of the first three lines, and any of the
+ * others.
+ */
+export type ShapeWord =
   | ('aurora' | 'aurora-cluster' | 'replica' | 'no-db')
   | ('ecs' | 'asg' | 'eks' | 'fn' | 'no-compute')
   | ('stop' | 'record' | 'arc' | 'accelerator' | 'cdn')
@@ -27,10 +30,10 @@ interface Shape {
   readonly nth: number;
   readonly home: string;
   readonly standby: string;
-  readonly has: (word: Word) => boolean;
+  readonly has: (word: ShapeWord) => boolean;
 }
 
-function parseShape(words: readonly Word[], nth: number): Shape {
+function parseShape(words: readonly ShapeWord[], nth: number): Shape {
   const findRegion = (side: string): string | undefined =>
     words.find((one) => one.startsWith(`${side}=`))?.split('=')[1];
   return {
@@ -209,7 +212,7 @@ function buildApplication(shape: Shape): object {
 }
 
 /** Builds a checked configuration with the applications `shop`, `blog` and `wiki`. Several are the waves of the group `all`. */
-export function buildShape(...applications: readonly (readonly Word[])[]): Config {
+export function buildShape(...applications: readonly (readonly ShapeWord[])[]): Config {
   const shapes = applications.map(parseShape);
   const people = ['ana', 'bo', 'chen', 'dee', 'eli'].map((id) => [
     id,
@@ -224,5 +227,5 @@ export function buildShape(...applications: readonly (readonly Word[])[]): Confi
     ...(shapes.length > 1 && { groups: { all: shapes.map(({ name }) => [name]) } }),
     applications: Object.fromEntries(shapes.map((shape) => [shape.name, buildApplication(shape)])),
   };
-  return readText(JSON.stringify(file, null, 1));
+  return parseConfigOrThrow(JSON.stringify(file, null, 1));
 }

@@ -8,8 +8,8 @@ import { type Scenario, withClosedBalancers } from '../../../sandbox/rehearsal/s
 import { listScenariosByKind } from '../../../sandbox/rehearsal/scenarios/by-kind.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
 import { renderView } from '../../../simulator/slack/render.ts';
-import { rehearsed } from '../rehearsed.ts';
-import { readText } from '../small-file.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 
 const [HOME, STANDBY] = ['eu-west-1', 'eu-central-1'];
 const LISTENER =
@@ -31,14 +31,14 @@ async function play(
   name: string,
   { kind, changes }: Pick<Scenario, 'kind' | 'changes'> = {},
 ): Promise<RehearsalResult & { readonly warnedDialogs: readonly string[] }> {
-  const config = readText(text);
+  const config = parseConfigOrThrow(text);
   const scenarios = kind === undefined ? ownScenarios(config, 'pay') : listScenariosByKind(config, ['pay']);
   const found = scenarios.find((one) => one.name === name && one.kind === (kind ?? one.kind));
   if (found === undefined) throw new Error(`there is no scenario ${name}`);
   const scenario = withClosedBalancers({ ...found, changes: { ...found.changes, ...changes } }, closed);
   const deployment = await loadScenarioDeployment(config, scenario, 'direct');
   const dialogs: string[] = [];
-  const { result } = await rehearsed({
+  const { result } = await rehearseOrThrow({
     scenario,
     seed: '1',
     ...deployment,

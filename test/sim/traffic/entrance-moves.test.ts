@@ -8,12 +8,12 @@ import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { approve, approveEach, waitForEndOrQuestion } from '../exits/steps.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
 
-const buildShop = (count: number, ...words: readonly Word[]): Config =>
+const buildShop = (count: number, ...words: readonly ShapeWord[]): Config =>
   withEntrances(count)(buildShape(['aurora-cluster', 'ecs', ...words]));
 
 async function play(config: Config, tell: (story: Story) => Promise<void>): Promise<void> {

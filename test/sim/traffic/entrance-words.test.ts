@@ -6,12 +6,12 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { buildEntrances, withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { getDatabaseKind } from '../../../sandbox/world/kinds/databases.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const [HOME, STANDBY, API] = ['us-east-2', 'us-west-2', 'api.example.org'];
 
-const buildShop = (...words: readonly Word[]): Config => withEntrances(1)(buildShape(['ecs', ...words]));
+const buildShop = (...words: readonly ShapeWord[]): Config => withEntrances(1)(buildShape(['ecs', ...words]));
 
 const withoutHealthUrl = (shop: ApplicationConfig): ApplicationConfig => ({
   ...shop,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const [HOME, STANDBY] = ['eu-west-1', 'eu-central-1'];
@@ -19,7 +19,7 @@ function readExample({ hasHeader = false, isArmed = false }): Config {
     api.armed = { veto_s: 60, maxLoss_s: 300 };
     api.traffic.routing = 'failover';
   }
-  return readText(stringify(file));
+  return parseConfigOrThrow(stringify(file));
 }
 
 /** Expects that the last operation has succeeded without a pause, and that the status knows where users are. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { promoteByTwo } from '../../../sandbox/rehearsal/actions.ts';
 import type { World } from '../../../sandbox/world/world.ts';
-import { eventsOf, isQuiet, newestOperation, type Stage, setStage } from '../world.ts';
+import { getNewestOperationId, isQuiet, listStreamEvents, type Stage, setStage } from '../world.ts';
 
 const withIpv6 = (config: Config): Config => ({
   ...config,
@@ -29,7 +29,9 @@ async function promote(stage: Stage, application: string): Promise<void> {
 }
 
 const ended = (world: World) =>
-  eventsOf(world, world.streams.op(newestOperation(world))).filter(({ type }) => type === 'operation-ended');
+  listStreamEvents(world, world.streams.op(getNewestOperationId(world))).filter(
+    ({ type }) => type === 'operation-ended',
+  );
 
 test.each(['shop', 'blog'])('a promote routes the IPv6 users of %s to the standby', async (application) => {
   const stage = await setStage(`ipv6-${application}`, withIpv6);
@@ -45,7 +47,7 @@ test.each(['shop', 'blog'])('a promote routes the IPv6 users of %s to the standb
   await promote(stage, application);
   expect(await answered(stage, app.traffic.record)).toEqual(standby);
   // It waited until resolvers said so of both families.
-  const done = eventsOf(stage.world, stage.world.streams.op(newestOperation(stage.world))).find(
+  const done = listStreamEvents(stage.world, stage.world.streams.op(getNewestOperationId(stage.world))).find(
     (event) => event.type === 'step-done' && event.data.step === 'switch-traffic',
   );
   expect(JSON.stringify(done?.data)).toContain(standby[0]);

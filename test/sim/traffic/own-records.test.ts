@@ -1,23 +1,32 @@
 import { expect, test } from 'vitest';
 import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';
-import { alias, aurora, draft, failover, HOME, host, STANDBY, web } from '../../cli/terraform-shapes.ts';
-import { rehearsed } from '../rehearsed.ts';
-import { readText } from '../small-file.ts';
+import {
+  aliasRecord,
+  aurora,
+  draft,
+  failover,
+  getBalancerHost,
+  HOME,
+  STANDBY,
+  web,
+} from '../../cli/terraform-shapes.ts';
+import { rehearseOrThrow } from '../rehearsed.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 
 test('a simulated promote moves discovered wildcard failover records that point to regional names', async () => {
   const { text } = await draft(
     ...web(),
     ...aurora(),
-    alias('one', host(HOME)),
-    alias('other', host(STANDBY)),
-    alias('*', 'one.desk.example', failover('PRIMARY')),
-    alias('*', 'other.desk.example', failover('SECONDARY')),
+    aliasRecord('one', getBalancerHost(HOME)),
+    aliasRecord('other', getBalancerHost(STANDBY)),
+    aliasRecord('*', 'one.desk.example', failover('PRIMARY')),
+    aliasRecord('*', 'other.desk.example', failover('SECONDARY')),
   );
-  const config = readText(text);
+  const config = parseConfigOrThrow(text);
   const scenario = ownScenarios(config, 'desk').find(({ name }) => name === 'planned');
   if (scenario === undefined) throw new Error('every application has the scenario planned');
-  const { result } = await rehearsed({
+  const { result } = await rehearseOrThrow({
     scenario,
     seed: '1',
     ...(await loadScenarioDeployment(config, scenario, 'direct')),

@@ -4,7 +4,7 @@ import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { pageWhileMoving, wayHome } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { ROUTING_RUNS } from '../expected-runs.ts';
-import { calls, play, playRows, playScenario, type Run } from '../runs.ts';
+import { countCalls, playListedScenario, playRows, playScenario, type Run } from '../runs.ts';
 
 /** No resolver answers with home again once it has answered with the standby. */
 const staysAway = ({ result, app }: Run): void => {
@@ -15,7 +15,7 @@ const staysAway = ({ result, app }: Run): void => {
   expect(returns).toEqual([]);
 };
 const inOneBatch = (run: Run): void => {
-  expect(calls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
+  expect(countCalls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
   staysAway(run);
 };
 
@@ -27,8 +27,8 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   'static-page-home-lost': inOneBatch,
   'weighted-page-home-lost': inOneBatch,
   'arc-conflict': (run) => {
-    expect(calls(run, 'UpdateRoutingControlStates', 'ConflictException')).toBeGreaterThan(1);
-    expect(calls(run, 'UpdateRoutingControlStates', 'ok')).toBe(1);
+    expect(countCalls(run, 'UpdateRoutingControlStates', 'ConflictException')).toBeGreaterThan(1);
+    expect(countCalls(run, 'UpdateRoutingControlStates', 'ok')).toBe(1);
   },
   'pair-planned': inOneBatch,
   'pair-home-lost': (run) => {
@@ -95,7 +95,7 @@ describe('existing Route 53 record sets', () => {
   test.each(['pair-way-home', 'weighted-way-home'])(
     '%s: the failback restores the original record sets',
     async (name) => {
-      const { result, app } = await play(name);
+      const { result, app } = await playListedScenario(name);
       expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', app.home]);
       expect(result.records.after).toEqual(result.records.before);
     },

@@ -13,8 +13,8 @@ import { listSwitchLines } from '../../../sandbox/rehearsal/switches.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
 import { keepAwsLoaded } from '../../warm-aws.ts';
 import { hasCli, openTerminal } from '../aws-terminal.ts';
-import { calls, play, type Run } from '../runs.ts';
-import { eventsOf, setStage } from '../world.ts';
+import { countCalls, playListedScenario, type Run } from '../runs.ts';
+import { listStreamEvents, setStage } from '../world.ts';
 
 keepAwsLoaded();
 
@@ -30,7 +30,7 @@ const IN_STANDBY = {
 };
 
 test('a promote sets the standby’s traffic dial to 100 before it sets home’s to 0', async () => {
-  const run = await play('accelerator-both-open');
+  const run = await playListedScenario('accelerator-both-open');
   expect(run.result).toMatchObject(IN_STANDBY);
   expect(listDialCalls(run).map(({ region, input }) => ({ region, ...input }))).toEqual(
     [
@@ -49,7 +49,7 @@ test('a promote sets the standby’s traffic dial to 100 before it sets home’s
 });
 
 test('a promote waits for a target group that makes the standby’s accelerator endpoint unhealthy', async () => {
-  const { result, world, app } = await play('accelerator-unhealthy');
+  const { result, world, app } = await playListedScenario('accelerator-unhealthy');
   const waits = (world.ledger().get(world.streams.op(result.operation ?? '')) ?? []).flatMap(({ event }) =>
     event.type === 'step-looked' && event.data.says.includes('target group reports') ? event.data.step : [],
   );
@@ -60,7 +60,7 @@ test('a promote waits for a target group that makes the standby’s accelerator 
 test('a promote keeps users in the standby after Global Accelerator has failed over by itself', {
   tags: 'core',
 }, async () => {
-  const run = await play('accelerator-ignores-dial');
+  const run = await playListedScenario('accelerator-ignores-dial');
   expect(run.result).toMatchObject(IN_STANDBY);
   for (const answers of Object.values(run.result.led)) {
     expect(answers.map(({ region }) => region)).toEqual([HOME, STANDBY]);
@@ -70,9 +70,9 @@ test('a promote keeps users in the standby after Global Accelerator has failed o
 });
 
 test('a promote pauses instead of overwriting a DNS switch that points to neither region', async () => {
-  const run = await play('name-changed-by-hand');
+  const run = await playListedScenario('name-changed-by-hand');
   expect(run.result).toMatchObject({ ...IN_STANDBY, world: { switches: [{ name: 'db', leadsTo: [STANDBY] }] } });
-  const events = eventsOf(run.world, run.world.streams.op(run.result.operation ?? ''));
+  const events = listStreamEvents(run.world, run.world.streams.op(run.result.operation ?? ''));
   const stepEvents = events.filter(({ data }) => 'step' in data && data.step === 'set-switches');
   expect(stepEvents.map(({ type }) => type).join()).toMatch(/^step-started,(step-looked,)*step-paused,.*step-acting/);
   expect(JSON.stringify(stepEvents)).toContain('shop-restored.c2example');
@@ -86,10 +86,10 @@ test('a promote pauses instead of overwriting a DNS switch that points to neithe
 });
 
 test('a DNS switch keeps waiting for the Route 53 API beyond the step’s time limit', async () => {
-  const run = await play('name-api-lost');
+  const run = await playListedScenario('name-api-lost');
   expect(run.result).toMatchObject(IN_STANDBY);
   expect(getStep(run, 'set-switches').endedAt_s).toBeGreaterThan(20 * 60);
-  expect(calls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
+  expect(countCalls(run, 'ChangeResourceRecordSets', 'ok')).toBe(1);
   expect(run.world.operation(run.result.operation ?? '')?.facts.warnings?.join()).toContain('db.shop.internal');
   expect(JSON.stringify(run.result.channel)).toMatch(
     /is stuck and needs a decision\W+the Route 53 API does not answer/,
@@ -97,7 +97,7 @@ test('a DNS switch keeps waiting for the Route 53 API beyond the step’s time l
 });
 
 test('a promote invokes the custom switch function before the custom traffic function', async () => {
-  const run = await play('switch-functions');
+  const run = await playListedScenario('switch-functions');
   expect(run.result).toMatchObject({ ...IN_STANDBY, world: { switches: [{ name: 'uploads', leadsTo: [STANDBY] }] } });
   const sets = run.world.calls.filter(({ input }) => /-set$/.test(`${input['FunctionName']}`));
   expect(
@@ -111,7 +111,7 @@ test('a promote invokes the custom switch function before the custom traffic fun
 });
 
 test('aborting a promote without a database points its switches back to home', async () => {
-  const run = await play('switches-undone');
+  const run = await playListedScenario('switches-undone');
   const switches = ['db', 'uploads'].map((name) => ({ name, leadsTo: [HOME] }));
   expect(run.result).toMatchObject({ outcome: 'aborted', world: { trafficRegion: HOME, switches } });
   expect(getStep(run, 'set-switches').outcome).toBe('done');
@@ -127,7 +127,7 @@ test('readiness and the status report a switch that points to the wrong region',
   const { world } = stage;
   const listFindings = async (): Promise<readonly string[]> => {
     await stage.play(() => world.lambda.invoke(STANDBY, 'muster-readiness', {}));
-    const newest = eventsOf(world, world.streams.ready('shop')).at(-1);
+    const newest = listStreamEvents(world, world.streams.ready('shop')).at(-1);
     const findings = newest?.type === 'readiness-changed' ? newest.data.state.findings : [];
     return findings
       .filter(({ checks }) => /switch|record-sets|ttl/.test(checks.join()))

@@ -9,7 +9,7 @@ import { toCallFailure } from '../../../lambdas/base/errors.ts';
 import type { SwitchState, UserMove } from '../../../lambdas/traffic/client.ts';
 import { getTrafficClient } from '../../../lambdas/traffic/kinds.ts';
 import type { AwsError } from '../../../simulator/aws/service.ts';
-import { type Call, fakeAws, no } from '../../lambdas/aws.ts';
+import { clientError, type FakeAwsCall, fakeAws } from '../../lambdas/aws.ts';
 import { FIRST_TRY } from '../../lambdas/steps/switch-change.ts';
 import { createUnwatchedWorld, type ShopVariant, TRAFFIC_VARIANTS } from '../unwatched-world.ts';
 
@@ -32,7 +32,7 @@ const CALLS: Readonly<Record<string, readonly [string, string]>> = {
 };
 const isWrite = (name: string, input: object): boolean =>
   !/^(Head|Get|List|Describe)/.test(name) && !('FunctionName' in input && /observe$/.test(`${input.FunctionName}`));
-const listActions = (calls: readonly Call[]): string[] => [
+const listActions = (calls: readonly FakeAwsCall[]): string[] => [
   ...new Set(calls.map(({ name }) => CALLS[name]?.[1] ?? name)),
 ];
 
@@ -42,10 +42,10 @@ async function setUp(variant: ShopVariant) {
   const { world, app, config, play } = stage;
   const send =
     (service: string) =>
-    (input: object, { name, region }: Call) =>
+    (input: object, { name, region }: FakeAwsCall) =>
       world.endpoint
         .invoke(region, service, name, input, { name: 'test', region: app.standby })
-        .catch((error: AwsError) => no(error.code));
+        .catch((error: AwsError) => clientError(error.code));
   const calls = fakeAws(Object.fromEntries(Object.entries(CALLS).map(([name, [service]]) => [name, send(service)])));
   const getMove = (isReturningHome: boolean, earlier: readonly RecordSetChange[] = []): UserMove => ({
     operationId: 'promote-shop-1',

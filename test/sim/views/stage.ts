@@ -8,7 +8,7 @@ import { watchInvariants } from '../../../sandbox/rehearsal/invariants/watch.ts'
 import { START_MS } from '../../../sandbox/rehearsal/rehearse.ts';
 import { createWorld } from '../../../sandbox/world/world.ts';
 import { VirtualClock } from '../../../simulator/clock.ts';
-import { buildShape, type Word } from '../stories/shape.ts';
+import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { Story } from '../stories/story.ts';
 import type { Cell } from './cell.ts';
 
@@ -16,11 +16,13 @@ const findClosure = ({ has }: Cell): Closure | undefined => CLOSURES.find((one) 
 
 /** The second application makes `/dr status` a list. */
 function buildConfig(cell: Cell): Config {
-  const shop: Word[] = cell.has('accelerator') ? ['aurora-cluster', 'ecs', 'accelerator'] : ['aurora', 'ecs', 'record'];
+  const shop: ShapeWord[] = cell.has('accelerator')
+    ? ['aurora-cluster', 'ecs', 'accelerator']
+    : ['aurora', 'ecs', 'record'];
   if (cell.has('armed')) shop.push('armed');
   if (cell.users === 'both') shop.push('both');
   // A world closes the load balancers of all its applications, so each needs a front.
-  const blog: Word[] = ['no-db', 'no-compute', findClosure(cell) ? 'cdn' : 'record', 'home=eu-west-1'];
+  const blog: ShapeWord[] = ['no-db', 'no-compute', findClosure(cell) ? 'cdn' : 'record', 'home=eu-west-1'];
   const { groups: _, ...config } = buildShape(shop, blog);
   const deployment = { ...config.deployment, ...(cell.has('lease') && { reserveConcurrency: false }) };
   return { ...(findClosure(cell) ? withFront(config) : config), deployment };

@@ -12,7 +12,7 @@ import { stopExecution } from '../../../sandbox/rehearsal/scenarios/reconciler.t
 import { offers } from '../../../sandbox/rehearsal/seen.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { type Stage, setStage } from '../world.ts';
 import { type Chapter, expectTranscript, recordChapter } from './transcript.ts';
 
@@ -91,7 +91,9 @@ const STORIES: Readonly<Record<OperationKind, Story>> = {
 
 async function setScene(kind: OperationKind): Promise<Scene> {
   const { example, prepare } = STORIES[kind];
-  const stage = await setStage(kind, () => readText(readFileSync(`examples/configs/${example}.yaml`, 'utf8')));
+  const stage = await setStage(kind, () =>
+    parseConfigOrThrow(readFileSync(`examples/configs/${example}.yaml`, 'utf8')),
+  );
   const [app] = stage.world.applications;
   if (app === undefined) throw new Error(`${example}.yaml has no application`);
   await prepare?.({ ...stage, app });

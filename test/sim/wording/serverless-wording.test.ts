@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildReportSections } from '../../../core/features/report/sections.ts';
 import { readOperationReport } from '../../../sandbox/rehearsal/operation-report.ts';
-import { readText } from '../small-file.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
 const ABSENT_PARTS =
   /\btasks?\b|load.?balanc|database|\bwriter\b|\bcluster|listener|: muster.yaml names no services|scaleOut|its compute/i;
 
 /** The example, with the Slack accounts that a story's people use. */
-const readExample = (): ReturnType<typeof readText> =>
-  readText(
+const readExample = (): ReturnType<typeof parseConfigOrThrow> =>
+  parseConfigOrThrow(
     readFileSync('examples/configs/serverless.yaml', 'utf8').replace('U01MIA', 'U0ANA').replace('U01RAJ', 'U0BO'),
   );
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { servicesOf } from '../../../../sandbox/world/accounts.ts';
-import { bareWorld, HOME, STANDBY } from '../../../../test/sandbox/world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../../../test/sandbox/world/bare-world.ts';
 import CONSTRAINTS from '../../wire/constraints.json' with { type: 'json' };
 import type { Rule, Structures } from '../../wire/constraints.ts';
 import { modelOf, type ServiceModel } from '../../wire/model.ts';
 
-const { world, play } = bareWorld();
+const { world, play } = createBareWorld();
 const services = [...servicesOf(world.accounts.own), world.stepFunctions.service];
 const listed = CONSTRAINTS as unknown as Readonly<Record<string, Structures>>;
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bareWorld, HOME, STANDBY } from '../../../../test/sandbox/world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../../../test/sandbox/world/bare-world.ts';
 
-const { world, play } = bareWorld();
+const { world, play } = createBareWorld();
 const ANA = { name: 'person:ana', region: undefined };
 const signed = (region: string, service: string) =>
   `AWS4-HMAC-SHA256 Credential=AKID/20261120/${region}/${service}/aws4_request`;

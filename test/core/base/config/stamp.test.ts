@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { computeConfigStamp, listChangedSections } from '../../../../core/base/config/stamp.ts';
-import { config } from '../../fixture.ts';
+import { buildTestConfig } from '../../fixture.ts';
 
-const deployed = computeConfigStamp(config());
-const changed = (change: Parameters<typeof config>[0]): readonly string[] | undefined =>
-  listChangedSections(deployed, config(change));
+const deployed = computeConfigStamp(buildTestConfig());
+const changed = (change: Parameters<typeof buildTestConfig>[0]): readonly string[] | undefined =>
+  listChangedSections(deployed, buildTestConfig(change));
 
 test('lists the configuration sections that changed since the deployment', () => {
   expect(changed(() => undefined)).toEqual([]);
@@ -14,11 +14,11 @@ test('lists the configuration sections that changed since the deployment', () =>
       raw['paging'] = { topicArn: 'arn:aws:sns:us-west-2:111122223333:others' };
     }),
   ).toEqual(['applications.shop', 'paging']);
-  expect(listChangedSections(undefined, config())).toBeUndefined();
+  expect(listChangedSections(undefined, buildTestConfig())).toBeUndefined();
 });
 
 test('the configuration stamp fits into a function’s environment for any number of applications', () => {
-  const base = config();
+  const base = buildTestConfig();
   const many = (count: number, bake_minutes: number) => ({
     ...base,
     applications: Object.fromEntries(

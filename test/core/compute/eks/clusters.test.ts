@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { getEksVariables, listEksClusters, pickClusterConfig } from '../../../../core/compute/eks/clusters.ts';
 import { withDriver } from '../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
-import { config, shop } from '../../fixture.ts';
+import { buildTestConfig, getShop } from '../../fixture.ts';
 
 test('an EKS driver’s configuration includes only its own cluster’s Deployments', () => {
-  const services = shop().services.map((service) => (service.name === 'web' ? withDriver('eks', service) : service));
-  const pay = { ...shop(), services, account: { id: '444455556666', externalId: 'a-long-made-up-text' } };
-  const whole = { ...config(), applications: { pay, shop: { ...shop(), services } } };
+  const services = getShop().services.map((service) => (service.name === 'web' ? withDriver('eks', service) : service));
+  const pay = { ...getShop(), services, account: { id: '444455556666', externalId: 'a-long-made-up-text' } };
+  const whole = { ...buildTestConfig(), applications: { pay, shop: { ...getShop(), services } } };
   const [cluster = expect.unreachable()] = listEksClusters(whole);
   const picked = pickClusterConfig(whole, cluster);
   expect(picked).toEqual({

@@ -5,7 +5,7 @@ import { AutoscalerSchema, DeploymentSchema, PodSchema, type Workload } from '..
 import { describeWorkload } from '../../../../core/compute/eks/workload.ts';
 import { COUNT_OBSERVATION_FORMAT } from '../../../../core/drivers/answers.ts';
 import { isSameResourceValue } from '../../../../core/steps/report/drift.ts';
-import { service } from '../../fixture.ts';
+import { observedService } from '../../fixture.ts';
 
 const HASH = { 'pod-template-hash': '5d8f' };
 const ownedBy = (kind: string, name: string) => ({ ownerReferences: [{ kind, name, controller: true }] });
@@ -78,7 +78,7 @@ test('readiness warns of an operator that owns the Deployment', () => {
   expect(warnings).toEqual([expect.stringContaining('belongs to the Revision web-1')]);
 });
 
-const RESTING = service({ min: 0, restingMin: 3, desired: 0, max: 8 });
+const RESTING = observedService({ min: 0, restingMin: 3, desired: 0, max: 8 });
 
 test('starting a Deployment from zero replicas does not lower its autoscaler’s minimum', () => {
   expect(planServiceStop(RESTING, [])).toBeUndefined();

@@ -7,7 +7,7 @@ import { parseConfig } from '../../../../core/config/parse.ts';
 import type { AuroraConfig } from '../../../../core/data/aurora-global/config.ts';
 import { formatFirstInstanceCommand, planAddedInstance } from '../../../../core/data/aurora-global/instances.ts';
 import { getDatabaseRules } from '../../../../core/data/kinds.ts';
-import { database, planned, STANDBY_CLUSTER, shop, YAML } from '../../fixture.ts';
+import { buildPlanAndFacts, EXAMPLE_YAML, getShop, observedDatabase, STANDBY_CLUSTER } from '../../fixture.ts';
 
 test.each([
   ['db.t4g.medium', 4],
@@ -39,7 +39,7 @@ test('the create-db-instance command for a headless cluster uses home’s instan
 });
 
 describe('standby instance sizing in a promote', () => {
-  const withoutKey = shop().database as AuroraConfig;
+  const withoutKey = getShop().database as AuroraConfig;
   const withKey = { ...withoutKey, addInstance: { class: 'db.r6g.2xlarge' } };
   const own = (name: string) => ({ id: 'own', status: 'available', size: { class: name } });
   const musters = (status: string) => ({ id: 'shop-usw2-muster', status, size: { class: 'db.r6g.2xlarge' } });
@@ -83,7 +83,7 @@ test.each([
   [{ addInstance: { class: 'db.r6g.large' }, standby: 'a'.repeat(57) }, 'RDS takes 63 characters'],
   [{ addInstance: { class: 'db.r6g.large' }, kind: 'none' }, '`kind: none` does not have it'],
 ])('muster.yaml with %j is refused', (keys, fix) => {
-  const raw = parse(YAML);
+  const raw = parse(EXAMPLE_YAML);
   Object.assign(raw.applications.shop.database, keys);
   expect(JSON.stringify(parseConfig(stringify(raw)))).toContain(fix);
 });
@@ -101,12 +101,12 @@ test('refuses to promote a headless standby cluster without `addInstance`', () =
     at: '2026-11-20T03:00:00.000Z',
     home: { verdict: 'lost' },
     proposal: 'failover',
-    database: known(database({ standbyCluster: known(cluster) })),
+    database: known(observedDatabase({ standbyCluster: known(cluster) })),
     traffic: unknown('not asked'),
     areUsersInStandby: false,
     homeInstance: { class: 'db.r7g.4xlarge' },
   } as const;
-  expect(JSON.stringify(getDatabaseRules(shop()).planPromote(facts, 'proposed'))).toMatch(
+  expect(JSON.stringify(getDatabaseRules(getShop()).planPromote(facts, 'proposed'))).toMatch(
     /aws rds create-db-instance .* --engine aurora-mysql --db-instance-class db.r7g.4xlarge.*database.addInstance/,
   );
 });
@@ -117,7 +117,9 @@ test.each([
 ])('a plan takes the size of home’s instance from %s', (_, freshSize, expectedClass) => {
   const topology = {
     homeInstance: { class: 'db.r6g.8xlarge' },
-    database: known(database({ homeInstance: freshSize })),
+    database: known(observedDatabase({ homeInstance: freshSize })),
   };
-  expect(planned(freshSize ? 'healthy' : 'lost', { topology }).facts.homeInstance).toEqual({ class: expectedClass });
+  expect(buildPlanAndFacts(freshSize ? 'healthy' : 'lost', { topology }).facts.homeInstance).toEqual({
+    class: expectedClass,
+  });
 });

@@ -7,16 +7,26 @@ import { getCurrentRound, type Operation } from '../../../../core/engine/operati
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { listPendingApprovers } from '../../../../core/slack/messages/state.ts';
-import { config, digest, fold, later, NONCE, opening, planned, TERMS, timed } from '../../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  eventAt,
+  foldEvents,
+  hashText,
+  listRequestEvents,
+  NONCE,
+  TERMS,
+  timeAt,
+} from '../../fixture.ts';
 
-const base = config();
-const lost = planned('lost');
+const base = buildTestConfig();
+const lost = buildPlanAndFacts('lost');
 const rule = getApprovalRule({ ...lost, request: { terms: TERMS } });
 
 function extend(who: string, seconds: number, change: { accepted?: boolean } = {}) {
   const data: Extract<NewEvent, { type: 'vote' }>['data'] = {
     round: 1,
-    planHash: hashPlan(lost.plan, digest),
+    planHash: hashPlan(lost.plan, hashText),
     identity: who,
     slackUser: `U0${who.toUpperCase()}`,
     choice: 'extend',
@@ -24,15 +34,15 @@ function extend(who: string, seconds: number, change: { accepted?: boolean } = {
     click: `${who}-${seconds}`,
     ...change,
   };
-  return timed({ type: 'vote', by: who, data }, seconds);
+  return eventAt({ type: 'vote', by: who, data }, seconds);
 }
-const asked = (votes: Parameters<typeof fold>[1] = [], notCounted?: string): Operation => {
-  const events = opening(lost.plan, lost.facts).map((one) =>
+const asked = (votes: Parameters<typeof foldEvents>[1] = [], notCounted?: string): Operation => {
+  const events = listRequestEvents(lost.plan, lost.facts).map((one) =>
     one.event.type === 'operation-requested' && notCounted !== undefined
-      ? timed({ ...one.event, data: { ...one.event.data, notCounted } }, 5)
+      ? eventAt({ ...one.event, data: { ...one.event.data, notCounted } }, 5)
       : one,
   );
-  return fold(events, votes);
+  return foldEvents(events, votes);
 };
 const deadline = (operation: Operation): string | undefined => getCurrentRound(operation)?.deadline;
 const request = (slackUser: string, choice: 'extend' | 'approve') => ({
@@ -46,30 +56,30 @@ const request = (slackUser: string, choice: 'extend' | 'approve') => ({
 
 describe('an extension of a request', () => {
   test('an extension adds 15 minutes to the deadline, at most twice', () => {
-    expect(deadline(asked())).toBe(later(900));
-    expect(deadline(asked([extend('bo', 100)]))).toBe(later(1_800));
-    expect(deadline(asked([extend('bo', 100), extend('chen', 200)]))).toBe(later(2_700));
-    expect(deadline(asked([extend('bo', 100), extend('chen', 200), extend('ana', 300)]))).toBe(later(2_700));
-    expect(deadline(asked([extend('dee', 100, { accepted: false })]))).toBe(later(900));
+    expect(deadline(asked())).toBe(timeAt(900));
+    expect(deadline(asked([extend('bo', 100)]))).toBe(timeAt(1_800));
+    expect(deadline(asked([extend('bo', 100), extend('chen', 200)]))).toBe(timeAt(2_700));
+    expect(deadline(asked([extend('bo', 100), extend('chen', 200), extend('ana', 300)]))).toBe(timeAt(2_700));
+    expect(deadline(asked([extend('dee', 100, { accepted: false })]))).toBe(timeAt(900));
   });
 
   test('an extension keeps the request open without counting as an approval', () => {
     const operation = asked([extend('bo', 100)]);
     const round = getCurrentRound(operation);
     if (round === undefined) throw new Error('people are asked');
-    expect(evaluateQuorum({ config: base, rule, operation }, round, later(1_500))).toMatchObject({
+    expect(evaluateQuorum({ config: base, rule, operation }, round, timeAt(1_500))).toMatchObject({
       state: 'pending',
       approverIds: ['ana'],
     });
-    expect(evaluateQuorum({ config: base, rule, operation }, round, later(1_801)).state).toBe('expired');
+    expect(evaluateQuorum({ config: base, rule, operation }, round, timeAt(1_801)).state).toBe('expired');
   });
 
   test('only approvers can extend a request', () => {
     expect(
-      evaluateVote({ config: base, rule, operation: asked() }, request('U0ANA', 'extend'), later(60)).accepted,
+      evaluateVote({ config: base, rule, operation: asked() }, request('U0ANA', 'extend'), timeAt(60)).accepted,
     ).toBe(true);
     expect(
-      evaluateVote({ config: base, rule, operation: asked() }, request('U0DEE', 'extend'), later(60)),
+      evaluateVote({ config: base, rule, operation: asked() }, request('U0DEE', 'extend'), timeAt(60)),
     ).toMatchObject({
       refusal: { code: 'not-an-approver' },
     });
@@ -78,12 +88,12 @@ describe('an extension of a request', () => {
   test('refuses a third extension, or one after the deadline', () => {
     const twice = asked([extend('bo', 100), extend('bo', 200)]);
     expect(
-      evaluateVote({ config: base, rule, operation: twice }, request('U0CHEN', 'extend'), later(300)),
+      evaluateVote({ config: base, rule, operation: twice }, request('U0CHEN', 'extend'), timeAt(300)),
     ).toMatchObject({
       refusal: { code: 'extended-enough', next: expect.stringContaining('`/dr promote shop` starts a new request') },
     });
     expect(
-      evaluateVote({ config: base, rule, operation: asked() }, request('U0CHEN', 'extend'), later(901)),
+      evaluateVote({ config: base, rule, operation: asked() }, request('U0CHEN', 'extend'), timeAt(901)),
     ).toMatchObject({
       refusal: { code: 'request-expired' },
     });
@@ -91,7 +101,7 @@ describe('an extension of a request', () => {
 
   test('the Extend button disappears after two extensions', () => {
     const shown = (operation: Operation): string =>
-      JSON.stringify(renderRootMessage(operation, base, later(300)).blocks);
+      JSON.stringify(renderRootMessage(operation, base, timeAt(300)).blocks);
     expect(shown(asked())).toContain('Extend 15 minutes');
     expect(shown(asked([extend('bo', 100)]))).toContain('|23:44 UTC>');
     expect(shown(asked([extend('bo', 100), extend('bo', 200)]))).not.toContain('Extend 15 minutes');
@@ -104,7 +114,7 @@ describe('a requester outside the approvers’ Slack group', () => {
   test('a request from outside the approvers’ Slack group does not count as an approval', () => {
     const round = getCurrentRound(outside);
     if (round === undefined) throw new Error('people are asked');
-    expect(evaluateQuorum({ config: base, rule, operation: outside }, round, later(60))).toMatchObject({
+    expect(evaluateQuorum({ config: base, rule, operation: outside }, round, timeAt(60))).toMatchObject({
       approverIds: [],
       missingCount: 2,
     });
@@ -113,10 +123,10 @@ describe('a requester outside the approvers’ Slack group', () => {
 
   test('a requester can approve after joining the approvers’ Slack group', () => {
     expect(
-      evaluateVote({ config: base, rule, operation: outside }, request('U0ANA', 'approve'), later(60)).accepted,
+      evaluateVote({ config: base, rule, operation: outside }, request('U0ANA', 'approve'), timeAt(60)).accepted,
     ).toBe(true);
     expect(
-      evaluateVote({ config: base, rule, operation: asked() }, request('U0ANA', 'approve'), later(60)).accepted,
+      evaluateVote({ config: base, rule, operation: asked() }, request('U0ANA', 'approve'), timeAt(60)).accepted,
     ).toBe(false);
   });
 });

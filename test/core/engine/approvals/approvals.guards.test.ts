@@ -4,14 +4,23 @@ import { findPauseDecision } from '../../../../core/engine/approvals/pause-decis
 import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts';
 import { canRequestCount } from '../../../../core/engine/approvals/voters.ts';
 import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
-import { approvedOperation, config, fold, later, NONCE, opening, timed, vote } from '../../fixture.ts';
+import {
+  approvedOperation,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  foldEvents,
+  listRequestEvents,
+  NONCE,
+  timeAt,
+} from '../../fixture.ts';
 import { FACTS, PLAN } from '../rounds-fixture.ts';
 
-const REQUESTED = fold(opening(PLAN, FACTS));
+const REQUESTED = foldEvents(listRequestEvents(PLAN, FACTS));
 
 /** Returns the configuration after a deploy that has given people these Slack accounts. */
-const assignAccounts = (accounts: Readonly<Record<string, string>>): ReturnType<typeof config> =>
-  config((raw) => {
+const assignAccounts = (accounts: Readonly<Record<string, string>>): ReturnType<typeof buildTestConfig> =>
+  buildTestConfig((raw) => {
     for (const [id, person] of Object.entries(raw['people'] as Record<string, object>))
       if (id in accounts) Object.assign(person, { slack: [accounts[id]] });
   });
@@ -23,7 +32,7 @@ test('a request no longer counts once a deploy has removed the account that made
 
 test('an approver’s request starts no work if it was not counted', () => {
   const request = { ...REQUESTED.request, notCountedReason: 'Slack did not confirm the account' };
-  expect(canRequestCount(config(), { ...REQUESTED, request })).toBe(false);
+  expect(canRequestCount(buildTestConfig(), { ...REQUESTED, request })).toBe(false);
 });
 
 test('a deploy cannot turn the requester’s second account into a second person', () => {
@@ -36,7 +45,7 @@ test('a deploy cannot turn the requester’s second account into a second person
     step: undefined,
     reason: undefined,
   } as const;
-  expect(evaluateVote(ballot, request, later(60))).toMatchObject({ refusal: { code: 'approver-since' } });
+  expect(evaluateVote(ballot, request, timeAt(60))).toMatchObject({ refusal: { code: 'approver-since' } });
 });
 
 test.each([
@@ -44,16 +53,19 @@ test.each([
   [101, 'skip'],
 ])('a vote of second %i that names the pause of second 100 decides: %s', (at_s, expected) => {
   const step = 'scale-out';
-  const pause = timed(
-    { type: 'step-paused', by: 'muster', data: { step, why: '', deadline: later(900), nonce: 'n' } },
+  const pause = eventAt(
+    { type: 'step-paused', by: 'muster', data: { step, why: '', deadline: timeAt(900), nonce: 'n' } },
     100,
   );
   const reference = { step, pausedAt: pause.at } as const;
-  const operation = fold([...opening(PLAN, FACTS), pause], [vote('bo', 'skip', at_s, PLAN, reference)]);
+  const operation = foldEvents(
+    [...listRequestEvents(PLAN, FACTS), pause],
+    [castVote('bo', 'skip', at_s, PLAN, reference)],
+  );
 
-  expect([...operation.steps.values()].map((state) => findPauseDecision(config(), operation, state)?.choice)).toEqual([
-    expected,
-  ]);
+  expect(
+    [...operation.steps.values()].map((state) => findPauseDecision(buildTestConfig(), operation, state)?.choice),
+  ).toEqual([expected]);
 });
 
 test('an approval ends if a lost home answers while the standby’s instance starts', () => {
@@ -62,8 +74,8 @@ test('an approval ends if a lost home answers while the standby’s instance sta
     plan: { ...PLAN, database: { ...PLAN.database, addInstance } } as typeof PLAN,
     facts: FACTS,
   });
-  const answered = { ...approved, home: { ...approved.home, answeredAt: later(200) } };
+  const answered = { ...approved, home: { ...approved.home, answeredAt: timeAt(200) } };
 
-  expect(findStaleApprovalReason(approved, 30, Date.parse(later(300)))).toBeUndefined();
-  expect(findStaleApprovalReason(answered, 30, Date.parse(later(300)))).toContain('us-east-1 has answered');
+  expect(findStaleApprovalReason(approved, 30, Date.parse(timeAt(300)))).toBeUndefined();
+  expect(findStaleApprovalReason(answered, 30, Date.parse(timeAt(300)))).toContain('us-east-1 has answered');
 });

@@ -4,8 +4,8 @@ import { createVotingContext } from '../../../../core/engine/approvals/quorum.ts
 import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { refuseAlreadyRunning } from '../../../../lambdas/operations/operation-lock.ts';
-import { noReturn } from '../../../lambdas/reconciler/operations.ts';
-import { approvedOperation, config, later, timed } from '../../fixture.ts';
+import { noReturnAt } from '../../../lambdas/reconciler/operations.ts';
+import { approvedOperation, buildTestConfig, eventAt, timeAt } from '../../fixture.ts';
 
 const CHOICES = ['abort', 'retry', 'skip'] as const;
 const CASES = [false, true].flatMap((isPastNoReturn) =>
@@ -15,21 +15,21 @@ const CASES = [false, true].flatMap((isPastNoReturn) =>
 );
 
 test.each(CASES)('refusals name only choices that Muster accepts: %j', ({ isPastNoReturn, isDrill, step }) => {
-  const pause = { why: 'no', deadline: later(9000), nonce: 'n' };
+  const pause = { why: 'no', deadline: timeAt(9000), nonce: 'n' };
   const real = approvedOperation([
-    ...(isPastNoReturn ? [noReturn(70)] : []),
-    ...(step ? [timed({ type: 'step-paused', by: `step:${step}`, data: { step, ...pause } }, 80)] : []),
+    ...(isPastNoReturn ? [noReturnAt(70)] : []),
+    ...(step ? [eventAt({ type: 'step-paused', by: `step:${step}`, data: { step, ...pause } }, 80)] : []),
   ]);
   const operation: Operation = isDrill
     ? { ...real, plan: { ...real.plan, forced: false, drill: { isLive: true } } }
     : real;
   const vote = (slackUser: string, choice: (typeof CHOICES)[number]) =>
     evaluateVote(
-      createVotingContext(config(), operation),
+      createVotingContext(buildTestConfig(), operation),
       { slackUser, choice, round: 1, nonce: 'n', step, reason: 'a test' },
-      later(100),
+      timeAt(100),
     );
-  const busy = refuseAlreadyRunning({ config: config() }, operation);
+  const busy = refuseAlreadyRunning({ config: buildTestConfig() }, operation);
   const votes = ['U0ANA', 'U0BO'].flatMap((user) => CHOICES.map((choice) => vote(user, choice)));
   for (const refusal of [busy, ...votes.flatMap((result) => (result.accepted ? [] : [result.refusal]))]) {
     const named = CHOICES.filter((choice) => new RegExp(`\\b${choice}\\b`, 'i').test(refusal.next));

@@ -12,28 +12,39 @@ import { listEligibleApprovers } from '../../../../core/engine/approvals/voters.
 import { evaluateVote } from '../../../../core/engine/approvals/votes.ts';
 import type { VoteChoice } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
-import { acted } from '../../../lambdas/steps/fixture.ts';
+import { stepActing } from '../../../lambdas/steps/fixture.ts';
 import { FAILOVER } from '../../acts.ts';
-import { approvedOperation, config, fold, later, NONCE, opening, planned, shop, timed, vote } from '../../fixture.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  foldEvents,
+  getShop,
+  listRequestEvents,
+  NONCE,
+  timeAt,
+} from '../../fixture.ts';
 
 const withList = (approvers: string[]): Config => {
-  const base = config();
-  return { ...base, applications: { ...base.applications, shop: { ...shop(), approvers } } };
+  const base = buildTestConfig();
+  return { ...base, applications: { ...base.applications, shop: { ...getShop(), approvers } } };
 };
 const OWN = withList(['ana', 'chen']);
 const terms = createTerms(OWN, 'promote', 'shop');
-const { plan, facts } = planned('lost', { terms });
-const request = (requester = 'ana', votes: Parameters<typeof fold>[1] = []): Operation =>
-  fold(opening(plan, facts, requester, terms), votes);
+const { plan, facts } = buildPlanAndFacts('lost', { terms });
+const request = (requester = 'ana', votes: Parameters<typeof foldEvents>[1] = []): Operation =>
+  foldEvents(listRequestEvents(plan, facts, requester, terms), votes);
 
 function judge(slackUser: string, choice: VoteChoice, today = OWN) {
   const press = { slackUser, choice, round: 1, nonce: NONCE, step: undefined, reason: 'why' };
-  const verdict = evaluateVote(createVotingContext(today, request()), press, later(60));
+  const verdict = evaluateVote(createVotingContext(today, request()), press, timeAt(60));
   return verdict.accepted ? 'accepted' : verdict.refusal;
 }
 
 const listQuorums = (operation: Operation) =>
-  operation.rounds.map((round) => evaluateQuorum(createVotingContext(OWN, operation), round, later(60)));
+  operation.rounds.map((round) => evaluateQuorum(createVotingContext(OWN, operation), round, timeAt(60)));
 
 describe('an approver of another team', () => {
   test.each(['approve', 'approve-alone', 'retry', 'skip', 'extend'] as const)(
@@ -48,29 +59,29 @@ describe('an approver of another team', () => {
   );
 
   test('another team’s approver cannot skip a step after the point of no return', () => {
-    const pause = { step: 'verify', why: 'HTTP 503', deadline: later(900), nonce: NONCE } as const;
+    const pause = { step: 'verify', why: 'HTTP 503', deadline: timeAt(900), nonce: NONCE } as const;
     const events = [
-      acted('promote-database', FAILOVER, 100, undefined, true),
-      timed({ type: 'step-paused', by: 'step:verify', data: pause }, 200),
+      stepActing('promote-database', FAILOVER, 100, undefined, true),
+      eventAt({ type: 'step-paused', by: 'step:verify', data: pause }, 200),
     ];
     const operation = approvedOperation(events, { plan, facts }, terms);
     const press = { choice: 'skip', round: 1, nonce: NONCE, step: 'verify', reason: 'why' } as const;
     const skipAs = (slackUser: string) =>
-      evaluateVote(createVotingContext(OWN, operation), { ...press, slackUser }, later(210));
+      evaluateVote(createVotingContext(OWN, operation), { ...press, slackUser }, timeAt(210));
     expect(skipAs('U0CHEN').accepted).toBe(true);
     expect(skipAs('U0BO')).toMatchObject({ accepted: false, refusal: { code: 'other-team' } });
     expect(listEligibleApprovers(OWN, operation).map(({ id }) => id)).toEqual(['ana', 'chen']);
   });
 
   test('a vote or request by another team’s approver does not count towards the quorum', () => {
-    expect(listQuorums(request('ana', [vote('bo', 'approve', 50, plan)]))).toMatchObject([{ missingCount: 1 }]);
+    expect(listQuorums(request('ana', [castVote('bo', 'approve', 50, plan)]))).toMatchObject([{ missingCount: 1 }]);
     expect(listQuorums(request('bo'))).toMatchObject([{ missingCount: 2 }]);
   });
 
   test('a safe unfence still needs approval when another team’s approver requests it', () => {
     const unfence = { ...plan, kind: 'unfence', maxLoss_s: 0 } as const;
     const requestAs = (person: string) =>
-      listQuorums(fold(opening(unfence, facts, person, createTerms(OWN, 'unfence', 'shop')), []));
+      listQuorums(foldEvents(listRequestEvents(unfence, facts, person, createTerms(OWN, 'unfence', 'shop')), []));
     expect(requestAs('bo')).toMatchObject([{ state: 'pending', missingCount: 1 }]);
     expect(requestAs('ana')).toMatchObject([{ state: 'approved', by: ['ana'] }]);
   });
@@ -81,7 +92,7 @@ describe('an approver of another team', () => {
       database: { ...plan.database, rebuild: { stale: { arn: 'arn', id: 'id' } } },
     } as typeof plan;
     const check = (from: Config) => checkDeletionQuorum(deleting, createTerms(from, 'failback', 'shop'), 'ana')?.code;
-    expect([check(config()), check(OWN)]).toEqual([undefined, 'deletion-lacks-approvers']);
+    expect([check(buildTestConfig()), check(OWN)]).toEqual([undefined, 'deletion-lacks-approvers']);
   });
 });
 
@@ -108,7 +119,7 @@ test.each([
   [['ana', 'ana'], ['approvers', 1], /twice/],
   [['ana'], ['approvers'], /needs 2 approvals .* name 1 more approver$/],
 ])('the approvers %j are refused, and the error names the key', (approvers, path, fix) => {
-  expect(checkOwnApprovers({ ...shop(), approvers }, config())).toMatchObject([
+  expect(checkOwnApprovers({ ...getShop(), approvers }, buildTestConfig())).toMatchObject([
     { path, fix: expect.stringMatching(fix) },
   ]);
 });
@@ -119,9 +130,9 @@ test.each([
   [['ana', 'bo'], { people: 2, requesterCounts: true }, /^$/],
   [['ana', 'bo', 'chen'], { people: 2, requesterCounts: false }, /^$/],
 ])('the approvers %j get a warning only if they are too few for the deletion rule %j', (approvers, rule, warning) => {
-  const { approvals, ...rest } = config();
+  const { approvals, ...rest } = buildTestConfig();
   const changed = { ...rest, approvals: { ...approvals, delete: { ...approvals.delete, ...rule } } };
-  expect(findOwnApproverWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
+  expect(findOwnApproverWarnings({ ...getShop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
 });
 
 test.each([
@@ -131,8 +142,8 @@ test.each([
 ])(
   'the approvers %j get a warning only if they are too few for a promote with requesterCounts: %s',
   (approvers, requesterCounts, warning) => {
-    const { approvals, ...rest } = config();
+    const { approvals, ...rest } = buildTestConfig();
     const changed = { ...rest, approvals: { ...approvals, promote: { ...approvals.promote, requesterCounts } } };
-    expect(findOwnRequesterWarnings({ ...shop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
+    expect(findOwnRequesterWarnings({ ...getShop(), approvers }, changed)[0]?.fix ?? '').toMatch(warning);
   },
 );

@@ -21,33 +21,44 @@ import { evaluateGate, getPauseDeadline, hasQuorum } from '../../../../core/engi
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { FAILOVER } from '../../acts.ts';
-import { config, fold, later, NONCE, opening, planned, STANDBY, TERMS, timed, vote } from '../../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  foldEvents,
+  listRequestEvents,
+  NONCE,
+  STANDBY,
+  TERMS,
+  timeAt,
+} from '../../fixture.ts';
 import { ask, decide, FACTS, failPage, PLAN, page, type Timed } from '../rounds-fixture.ts';
 
-const CONFIG = config();
+const CONFIG = buildTestConfig();
 if (PLAN.database.method === 'none') throw new Error('the example has a database');
 const rebuild = { stale: null, deletion: { snapshot: 'kept' } };
 const DELETION: Plan = { ...PLAN, database: { ...PLAN.database, rebuild } };
-const NO_RETURN = { how: 'called', act: FAILOVER, at: later(80) } as const;
+const NO_RETURN = { how: 'called', act: FAILOVER, at: timeAt(80) } as const;
 const APPROVED = decide(1, 'approved', 60, ['ana', 'bo']);
-const BO = vote('bo', 'approve', 59, PLAN);
+const BO = castVote('bo', 'approve', 59, PLAN);
 
 const withRule = (change: Partial<ApprovalConfig>): Terms => ({ ...TERMS, rule: { ...TERMS.rule, ...change } });
 const request = (events: readonly Timed[] = [], votes: readonly Timed[] = [], terms = TERMS): Operation =>
-  fold([...opening(PLAN, FACTS, 'ana', terms), ...events], votes);
+  foldEvents([...listRequestEvents(PLAN, FACTS, 'ana', terms), ...events], votes);
 const pause = (step: StepId) =>
-  timed({ type: 'step-paused', by: 'muster', data: { step, why: 'no', deadline: later(500), nonce: NONCE } }, 80);
+  eventAt({ type: 'step-paused', by: 'muster', data: { step, why: 'no', deadline: timeAt(500), nonce: NONCE } }, 80);
 function getLastRound({ rounds }: Operation) {
   const round = rounds.at(-1);
   if (round === undefined) throw new Error('no one was asked');
   return round;
 }
 const count = (operation: Operation) =>
-  evaluateQuorum(createVotingContext(CONFIG, operation), getLastRound(operation), later(200));
+  evaluateQuorum(createVotingContext(CONFIG, operation), getLastRound(operation), timeAt(200));
 function judge(operation: Operation, slackUser: string, change: Partial<VoteRequest> = {}, seconds = 200): string {
   const { round } = getLastRound(operation);
   const cast = { slackUser, choice: 'approve', round, nonce: NONCE, step: undefined, reason: undefined } as const;
-  const result = evaluateVote(createVotingContext(CONFIG, operation), { ...cast, ...change }, later(seconds));
+  const result = evaluateVote(createVotingContext(CONFIG, operation), { ...cast, ...change }, timeAt(seconds));
   return result.accepted ? 'accepted' : result.refusal.code;
 }
 
@@ -100,13 +111,13 @@ describe('the request as a vote', () => {
     expect(remaining.map(({ id }) => id)).toEqual(isCounted ? ['bo', 'chen'] : ['ana', 'bo', 'chen']);
   });
   test('the request alone satisfies a one-person rule unless `requesterCounts` is false', () => {
-    expect(count(request([], [], withRule({ people: 1 })))).toEqual({ state: 'approved', by: ['ana'], at: later(6) });
+    expect(count(request([], [], withRule({ people: 1 })))).toEqual({ state: 'approved', by: ['ana'], at: timeAt(6) });
     const strict = request([], [], withRule({ people: 1, requesterCounts: false }));
     expect([count(strict).state, judge(strict, 'U0ANA')]).toEqual(['pending', 'requester-does-not-count']);
   });
   test('a request counts as a vote only if the requester is an approver', () => {
     expect(canRequestCount(CONFIG, request())).toBe(true);
-    expect(canRequestCount(CONFIG, fold(opening(PLAN, FACTS, 'dee')))).toBe(false);
+    expect(canRequestCount(CONFIG, foldEvents(listRequestEvents(PLAN, FACTS, 'dee')))).toBe(false);
   });
 });
 
@@ -114,14 +125,14 @@ describe('a vote', () => {
   test.each(['extend', 'retry', 'skip'] as const)(
     'a vote to %s is not an approval, and the voter can still approve',
     (choice) => {
-      const operation = request([], [vote('bo', choice, 50, PLAN)]);
+      const operation = request([], [castVote('bo', choice, 50, PLAN)]);
       const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
       expect([count(operation).state, judge(operation, 'U0BO')]).toEqual(['pending', 'accepted']);
       expect(remaining.map(({ id }) => id)).toEqual(['bo', 'chen']);
     },
   );
   test('a request can be extended at most twice', () => {
-    const extend = (seconds: number) => vote('bo', 'extend', seconds, PLAN);
+    const extend = (seconds: number) => castVote('bo', 'extend', seconds, PLAN);
     const twice = request([], [extend(50), extend(51)]);
     expect(judge(request([], [extend(50)]), 'U0BO', { choice: 'extend' })).toBe('accepted');
     expect([judge(twice, 'U0BO', { choice: 'extend' }), judge(twice, 'U0BO')]).toEqual(['extended-enough', 'accepted']);
@@ -137,14 +148,14 @@ describe('a vote', () => {
     expect(judge(request([decide(1, outcome, 60)]), 'U0CHEN')).toBe(code);
   });
   test('refuses a vote after an abort or for an earlier round', () => {
-    expect(judge(request([], [vote('bo', 'abort', 50, PLAN)]), 'U0CHEN')).toBe('already-decided');
+    expect(judge(request([], [castVote('bo', 'abort', 50, PLAN)]), 'U0CHEN')).toBe('already-decided');
     expect(judge(request([APPROVED, ask(2, 70)], [BO]), 'U0CHEN', { round: 1 })).toBe('request-outdated');
   });
   test('an approver can decline a later request after the point of no return, but cannot abort', () => {
     const moved = { ...request([APPROVED, ask(2, 70)], [BO]), noReturn: NO_RETURN };
     expect(judge(moved, 'U0CHEN', { choice: 'decline' })).toBe('accepted');
     expect([checkCanStop(moved, 'decline'), checkCanStop(moved, 'abort')?.code]).toEqual([undefined, 'past-no-return']);
-    const over = request([timed({ type: 'operation-ended', by: 'muster', data: { outcome: 'failed', why: '' } }, 9)]);
+    const over = request([eventAt({ type: 'operation-ended', by: 'muster', data: { outcome: 'failed', why: '' } }, 9)]);
     expect(checkCanStop(over, 'decline')?.code).toBe('operation-over');
   });
 });
@@ -170,13 +181,13 @@ describe('a solo approver', () => {
   test('a later round does not change an earlier round’s waiting period for solo approval', () => {
     const operation = request([APPROVED, ask(2, 70)], [], SOLO);
     expect(operation.rounds.map((round) => getSoloApprovalAllowedAt(SOLO.rule, operation, round))).toEqual([
-      later(306),
-      later(370),
+      timeAt(306),
+      timeAt(370),
     ]);
   });
   test('a solo approval records that voter as the only approver', () => {
-    const alone = request([], [vote('bo', 'approve-alone', 306, PLAN)], SOLO);
-    expect(count(alone)).toEqual({ state: 'approved', by: ['bo'], at: later(306) });
+    const alone = request([], [castVote('bo', 'approve-alone', 306, PLAN)], SOLO);
+    expect(count(alone)).toEqual({ state: 'approved', by: ['bo'], at: timeAt(306) });
   });
   test('refuses a solo approval with another round’s nonce', () => {
     expect(judge(request([], [], SOLO), 'U0BO', { ...ALONE, nonce: 'another' }, 306)).toBe('request-outdated');
@@ -187,7 +198,7 @@ describe('a solo approver', () => {
     ['without being an approver', 'dee', 306, SOLO, 'pending'],
     ['where muster.yaml does not allow it', 'bo', 306, TERMS, 'pending'],
   ])('decides whether to count a solo vote that is cast %s', (_, identity, seconds, terms, state) => {
-    expect(count(request([], [vote(identity, 'approve-alone', seconds, PLAN)], terms)).state).toBe(state);
+    expect(count(request([], [castVote(identity, 'approve-alone', seconds, PLAN)], terms)).state).toBe(state);
   });
   test.each([
     ['approved', ['bo'], 'bo'],
@@ -195,7 +206,7 @@ describe('a solo approver', () => {
     ['approved', ['bo', 'chen'], undefined],
     ['declined', ['bo'], undefined],
   ] as const)('names a solo approver only if that vote decided the round: %s by %j', (outcome, by, expected) => {
-    const votes = [vote('chen', 'approve', 300, PLAN), vote('bo', 'approve-alone', 306, PLAN)];
+    const votes = [castVote('chen', 'approve', 300, PLAN), castVote('bo', 'approve-alone', 306, PLAN)];
     expect(findSoloVote(getLastRound(request([decide(1, outcome, 310, by)], votes)))?.identity).toBe(expected);
   });
   test.each([
@@ -208,7 +219,7 @@ describe('a solo approver', () => {
   ])('solo approval is blocked only if every attempt to page the approvers failed: %s', (_, events, isBarred) => {
     expect(haveAllPagesFailed([request(events)])).toBe(isBarred);
   });
-  const lossless = planned('healthy').plan;
+  const lossless = buildPlanAndFacts('healthy').plan;
   test('a solo approver must type the region to confirm a lossless plan', () => {
     expect(getRequiredConfirmation('approve', lossless)).toBeUndefined();
     expect(getRequiredConfirmation('approve-alone', lossless)?.expectedText).toBe(STANDBY);
@@ -240,7 +251,7 @@ describe('a Retry or Skip of a paused step', () => {
       'one decided alone',
       TERMS,
       decide(1, 'approved', 60, ['ana']),
-      vote('ana', 'approve-alone', 59, PLAN),
+      castVote('ana', 'approve-alone', 59, PLAN),
       'accepted',
       'requester-not-alone',
     ],
@@ -249,15 +260,20 @@ describe('a Retry or Skip of a paused step', () => {
     expect([judge(operation, 'U0ANA', RETRY), judge(operation, 'U0ANA', SKIP)]).toEqual([retry, skip]);
   });
   test('refuses Skip for a step that has already resumed', () => {
-    const resumed = timed({ type: 'step-resumed', by: 'bo', data: { ...RETRY, by: 'bo' } }, 90);
+    const resumed = eventAt({ type: 'step-resumed', by: 'bo', data: { ...RETRY, by: 'bo' } }, 90);
     expect(judge(request([APPROVED, pause('verify'), resumed], [BO]), 'U0BO', SKIP)).toBe('nothing-to-decide');
   });
   test.each([
     ['U0ANA', [], /Bo Larsen, Chen Wei/, /Ana/],
-    ['U0BO', [vote('chen', 'retry', 90, PLAN, { step: 'verify' })], /retried.*Chen Wei|Chen Wei.*retried/, /skipped/],
+    [
+      'U0BO',
+      [castVote('chen', 'retry', 90, PLAN, { step: 'verify' })],
+      /retried.*Chen Wei|Chen Wei.*retried/,
+      /skipped/,
+    ],
   ])('a refused Skip by %s names who can decide or who already did', (slackUser, votes, said, unsaid) => {
     const ballot = createVotingContext(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]));
-    const result = evaluateVote(ballot, { ...SKIP, slackUser, round: 1, nonce: NONCE, reason: 'seen' }, later(200));
+    const result = evaluateVote(ballot, { ...SKIP, slackUser, round: 1, nonce: NONCE, reason: 'seen' }, timeAt(200));
     const text = result.accepted ? '' : `${result.refusal.sentence} ${result.refusal.next}`;
     expect(text).toMatch(said);
     expect(text).not.toMatch(unsaid);
@@ -265,24 +281,24 @@ describe('a Retry or Skip of a paused step', () => {
 });
 
 describe('the approval check before each step', () => {
-  const pass = (operation: Operation, step: StepId) => evaluateGate(CONFIG, operation, step, later(600)).do;
+  const pass = (operation: Operation, step: StepId) => evaluateGate(CONFIG, operation, step, timeAt(600)).do;
 
   test('blocks a step when the plan differs from the approved one', () => {
     expect(pass({ ...request([APPROVED], [BO]), planHash: 'other' }, 'fence')).toBe('stop');
   });
   test('a step needs a quorum in the latest approval round', () => {
     const events = [APPROVED, ask(2, 70), decide(2, 'approved', 90, ['ana', 'bo'])];
-    const votes = ['bo', 'ana'].map((identity) => vote(identity, 'approve', 80, PLAN, { round: 2 }));
+    const votes = ['bo', 'ana'].map((identity) => castVote(identity, 'approve', 80, PLAN, { round: 2 }));
     expect(pass(request(events, [BO, ...votes.slice(0, 1)]), 'fence')).toBe('stop');
     expect(pass(request(events, [BO, ...votes]), 'fence')).toBe('run');
   });
   test('blocks steps after an abort, although the approval is still valid', () => {
-    const aborted = request([APPROVED], [BO, vote('chen', 'abort', 70, PLAN)]);
+    const aborted = request([APPROVED], [BO, castVote('chen', 'abort', 70, PLAN)]);
     expect([pass(aborted, 'fence'), hasQuorum(CONFIG, aborted)]).toEqual(['stop', true]);
     expect(pass(aborted, 'close')).toBe('run');
   });
   test('a failed step stays stopped after the point of no return', () => {
-    const failed = timed(
+    const failed = eventAt(
       { type: 'step-done', by: 'muster', data: { step: 'fence', outcome: 'failed', detail: '' } },
       90,
     );
@@ -296,19 +312,19 @@ describe('the approval check before each step', () => {
   });
   test('a paused step follows the first Retry or Skip by an approver', () => {
     const cast = (identity: string, choice: 'extend' | 'retry' | 'skip', seconds: number) =>
-      vote(identity, choice, seconds, PLAN, { step: 'verify' });
+      castVote(identity, choice, seconds, PLAN, { step: 'verify' });
     const votes = [
       cast('bo', 'extend', 80),
       cast('dee', 'skip', 80),
       cast('chen', 'retry', 80),
       cast('bo', 'skip', 81),
     ];
-    const decision = evaluateGate(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]), 'verify', later(600));
+    const decision = evaluateGate(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]), 'verify', timeAt(600));
     expect(decision).toMatchObject({ do: 'resume', choice: 'retry', vote: { identity: 'chen' } });
   });
   test.each([
     ['verify', undefined],
-    ['check-database', later(500)],
+    ['check-database', timeAt(500)],
   ] as const)('after the point of no return, a pause expires only if its step has a timeout: %s', (step, deadline) => {
     const state = request([APPROVED, pause(step)], [BO]).steps.get(step);
     if (state === undefined) throw new Error('the step has paused');

@@ -18,26 +18,27 @@ import { createSelfTestPlan } from '../../../../core/features/self-test/self-tes
 import { FAILOVER } from '../../acts.ts';
 import {
   approvedOperation,
-  config,
-  database,
-  fold,
-  later,
-  members,
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  foldEvents,
+  listMembers,
+  listRequestEvents,
   NONCE,
-  opening,
-  planned,
+  observedDatabase,
   STANDBY,
   TERMS,
-  timed,
-  vote,
+  timeAt,
 } from '../../fixture.ts';
 
-const { plan, facts } = planned();
-const CONFIG = config();
+const { plan, facts } = buildPlanAndFacts();
+const CONFIG = buildTestConfig();
 const rule = (change = {}): ApprovalConfig => ({ ...getApprovalRule({ plan, request: { terms: TERMS } }), ...change });
-const asked = (...votes: Parameters<typeof fold>[1] & object): Operation => fold(opening(plan, facts), votes);
+const asked = (...votes: Parameters<typeof foldEvents>[1] & object): Operation =>
+  foldEvents(listRequestEvents(plan, facts), votes);
 
-function state(operation: Operation, at = later(100), by = rule(), of = CONFIG) {
+function state(operation: Operation, at = timeAt(100), by = rule(), of = CONFIG) {
   const round = getCurrentRound(operation);
   if (round === undefined) throw new Error('no one was asked');
   return evaluateQuorum({ config: of, rule: by, operation }, round, at);
@@ -48,40 +49,41 @@ describe('the quorum', () => {
     expect(state(asked())).toEqual({ state: 'pending', approverIds: ['ana'], missingCount: 1 });
   });
   test('a second approver completes the quorum', () => {
-    const votes = asked(vote('bo', 'approve', 50, plan));
-    expect(state(votes)).toEqual({ state: 'approved', by: ['ana', 'bo'], at: later(50) });
+    const votes = asked(castVote('bo', 'approve', 50, plan));
+    expect(state(votes)).toEqual({ state: 'approved', by: ['ana', 'bo'], at: timeAt(50) });
   });
   test('a request by a non-approver does not count as a vote', () => {
-    const of = (...votes: Parameters<typeof fold>[1] & object) => fold(opening(plan, facts, 'dee'), votes);
-    expect(state(of(vote('bo', 'approve', 50, plan)))).toMatchObject({ state: 'pending', missingCount: 1 });
-    expect(state(of(vote('bo', 'approve', 50, plan), vote('chen', 'approve', 51, plan)))).toMatchObject({
+    const of = (...votes: Parameters<typeof foldEvents>[1] & object) =>
+      foldEvents(listRequestEvents(plan, facts, 'dee'), votes);
+    expect(state(of(castVote('bo', 'approve', 50, plan)))).toMatchObject({ state: 'pending', missingCount: 1 });
+    expect(state(of(castVote('bo', 'approve', 50, plan), castVote('chen', 'approve', 51, plan)))).toMatchObject({
       by: ['bo', 'chen'],
     });
   });
   test('repeated votes by one person count once', () => {
-    const twice = asked(vote('ana', 'approve', 40, plan), vote('ana', 'approve', 50, plan));
+    const twice = asked(castVote('ana', 'approve', 40, plan), castVote('ana', 'approve', 50, plan));
     expect(state(twice)).toMatchObject({ state: 'pending', approverIds: ['ana'] });
   });
   test('a vote of a person who is no longer an approver does not count', () => {
-    const less = config((raw) => {
+    const less = buildTestConfig((raw) => {
       Object.assign((raw['people'] as Record<string, object>)['bo'] ?? {}, { approver: false });
     });
-    expect(state(asked(vote('bo', 'approve', 50, plan)), later(100), rule(), less).state).toBe('pending');
+    expect(state(asked(castVote('bo', 'approve', 50, plan)), timeAt(100), rule(), less).state).toBe('pending');
   });
   test('two other approvers are needed when `requesterCounts` is false', () => {
     const strict = rule({ requesterCounts: false });
-    const one = asked(vote('ana', 'approve', 40, plan), vote('bo', 'approve', 50, plan));
-    expect(state(one, later(100), strict)).toMatchObject({ state: 'pending', approverIds: ['bo'], missingCount: 1 });
-    const two = asked(vote('bo', 'approve', 50, plan), vote('chen', 'approve', 55, plan));
-    expect(state(two, later(100), strict)).toMatchObject({ state: 'approved', by: ['bo', 'chen'] });
+    const one = asked(castVote('ana', 'approve', 40, plan), castVote('bo', 'approve', 50, plan));
+    expect(state(one, timeAt(100), strict)).toMatchObject({ state: 'pending', approverIds: ['bo'], missingCount: 1 });
+    const two = asked(castVote('bo', 'approve', 50, plan), castVote('chen', 'approve', 55, plan));
+    expect(state(two, timeAt(100), strict)).toMatchObject({ state: 'approved', by: ['bo', 'chen'] });
   });
   test('a single decline rejects the request', () => {
-    const declined = asked(vote('chen', 'decline', 50, plan, { reason: 'home is back' }));
+    const declined = asked(castVote('chen', 'decline', 50, plan, { reason: 'home is back' }));
     expect(state(declined)).toEqual({ state: 'declined', by: ['chen'], reason: 'home is back' });
   });
   test('an accepted decline overrides an approving vote in either order', () => {
-    const no = vote('chen', 'decline', 50, plan);
-    const yes = vote('bo', 'approve', 50, plan);
+    const no = castVote('chen', 'decline', 50, plan);
+    const yes = castVote('bo', 'approve', 50, plan);
     expect(state(asked(no, yes)).state).toBe('declined');
     // Bo was no approver when the decline was accepted. A deployment has made them one since.
     expect(state(asked(yes, no)).state).toBe('declined');
@@ -92,18 +94,21 @@ describe('the quorum', () => {
       by: 'muster',
       data: { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
     };
-    const votes = [vote('bo', 'approve', 50, plan), vote('chen', 'decline', 70, plan)];
-    expect(state(fold([...opening(plan, facts), timed(decided, 60)], votes)).state).toBe('approved');
+    const votes = [castVote('bo', 'approve', 50, plan), castVote('chen', 'decline', 70, plan)];
+    expect(state(foldEvents([...listRequestEvents(plan, facts), eventAt(decided, 60)], votes)).state).toBe('approved');
   });
   test('a request expires only after its deadline has passed', () => {
-    expect(state(asked(), later(900)).state).toBe('pending');
-    expect(state(asked(), later(901)).state).toBe('expired');
+    expect(state(asked(), timeAt(900)).state).toBe('pending');
+    expect(state(asked(), timeAt(901)).state).toBe('expired');
   });
   test('an approved request does not expire', () => {
-    expect(state(asked(vote('bo', 'approve', 50, plan)), later(9000)).state).toBe('approved');
+    expect(state(asked(castVote('bo', 'approve', 50, plan)), timeAt(9000)).state).toBe('approved');
   });
   test('an abort overrides an approval', () => {
-    const aborted = asked(vote('bo', 'approve', 50, plan), vote('chen', 'abort', 60, plan, { reason: 'wrong one' }));
+    const aborted = asked(
+      castVote('bo', 'approve', 50, plan),
+      castVote('chen', 'abort', 60, plan, { reason: 'wrong one' }),
+    );
     expect(state(aborted)).toEqual({ state: 'aborted', by: ['chen'], reason: 'wrong one' });
   });
   test('the requester must vote again when the plan changes', () => {
@@ -111,9 +116,17 @@ describe('the quorum', () => {
     const again: NewEvent = {
       type: 'approval-asked',
       by: 'step:preflight',
-      data: { round: 2, planHash: 'other', deadline: later(2000), why: 'the lag grew', plan: fresh, facts, nonce: 'n' },
+      data: {
+        round: 2,
+        planHash: 'other',
+        deadline: timeAt(2000),
+        why: 'the lag grew',
+        plan: fresh,
+        facts,
+        nonce: 'n',
+      },
     };
-    expect(state(approvedOperation([timed(again, 70)]))).toMatchObject({
+    expect(state(approvedOperation([eventAt(again, 70)]))).toMatchObject({
       state: 'pending',
       approverIds: [],
       missingCount: 2,
@@ -131,7 +144,7 @@ describe('a vote', () => {
     reason: undefined,
     ...change,
   });
-  const judged = (operation: Operation, of: VoteRequest, at = later(100), by = rule()): string => {
+  const judged = (operation: Operation, of: VoteRequest, at = timeAt(100), by = rule()): string => {
     const judgement = evaluateVote({ config: CONFIG, rule: by, operation }, of, at);
     return judgement.accepted ? `accepted: ${judgement.identity.id}` : judgement.refusal.code;
   };
@@ -146,23 +159,25 @@ describe('a vote', () => {
   );
   test('refuses a second vote from the same person', () => {
     const wanting = rule({ people: 3 });
-    expect(judged(asked(vote('bo', 'approve', 50, plan)), request('U0BO'), later(100), wanting)).toBe('already-voted');
+    expect(judged(asked(castVote('bo', 'approve', 50, plan)), request('U0BO'), timeAt(100), wanting)).toBe(
+      'already-voted',
+    );
   });
   test('refuses a vote after the quorum is reached', () =>
-    expect(judged(asked(vote('bo', 'approve', 50, plan)), request('U0CHEN'))).toBe('already-decided'));
+    expect(judged(asked(castVote('bo', 'approve', 50, plan)), request('U0CHEN'))).toBe('already-decided'));
   test('refuses a vote after a decline', () =>
-    expect(judged(asked(vote('bo', 'decline', 50, plan)), request('U0CHEN'))).toBe('already-decided'));
+    expect(judged(asked(castVote('bo', 'decline', 50, plan)), request('U0CHEN'))).toBe('already-decided'));
   test('refuses a vote after the deadline', () =>
-    expect(judged(asked(), request('U0BO'), later(901))).toBe('request-expired'));
+    expect(judged(asked(), request('U0BO'), timeAt(901))).toBe('request-expired'));
   test('refuses a vote for an expired request that has been renewed', () => {
     const decision = { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } } as const;
-    const again = { round: 2, planHash: 'x', deadline: later(1800), why: null, nonce: NONCE } as const;
-    const renewed = fold([
-      ...opening(plan, facts),
-      timed({ type: 'approval-decided', by: 'muster', data: decision }, 900),
-      timed({ type: 'approval-asked', by: 'step:read-approval', data: again }, 901),
+    const again = { round: 2, planHash: 'x', deadline: timeAt(1800), why: null, nonce: NONCE } as const;
+    const renewed = foldEvents([
+      ...listRequestEvents(plan, facts),
+      eventAt({ type: 'approval-decided', by: 'muster', data: decision }, 900),
+      eventAt({ type: 'approval-asked', by: 'step:read-approval', data: again }, 901),
     ]);
-    expect(judged(renewed, request('U0BO'), later(910))).toBe('request-renewed');
+    expect(judged(renewed, request('U0BO'), timeAt(910))).toBe('request-renewed');
   });
   test('refuses a vote from another round’s button', () =>
     expect(judged(asked(), request('U0BO', { round: 2 }))).toBe('request-outdated'));
@@ -177,7 +192,7 @@ describe('a vote', () => {
     const stop = (who: string, choice: 'decline' | 'abort') => request(who, { choice, nonce: undefined });
     const call = { step: 'promote-database', act: FAILOVER, noReturn: true } as const;
     test('only approvers and the requester can decline or abort', () => {
-      const dees = fold(opening(plan, facts, 'dee'));
+      const dees = foldEvents(listRequestEvents(plan, facts, 'dee'));
       for (const choice of ['decline', 'abort'] as const) {
         expect(judged(asked(), stop('U0ANA', choice))).toBe('accepted: ana');
         expect(judged(dees, stop('U0DEE', choice))).toBe('accepted: dee');
@@ -191,10 +206,10 @@ describe('a vote', () => {
       const late = evaluateVote(
         { config: CONFIG, rule: rule(), operation: approvedOperation() },
         stop('U0CHEN', 'decline'),
-        later(100),
+        timeAt(100),
       );
       expect(late.accepted ? '' : late.refusal.next).toContain('/dr abort shop');
-      const called = approvedOperation([timed({ type: 'step-acting', by: 'step:promote-database', data: call }, 80)]);
+      const called = approvedOperation([eventAt({ type: 'step-acting', by: 'step:promote-database', data: call }, 80)]);
       expect(judged(called, stop('U0CHEN', 'decline'))).toBe('past-no-return');
     });
   });
@@ -207,28 +222,32 @@ describe('a vote', () => {
       expect(judged(approvedOperation(), abort)).toBe('accepted: chen');
     });
     test('refuses an abort after the first irreversible call', () => {
-      const called = approvedOperation([timed({ type: 'step-acting', by: 'step:promote-database', data: call }, 80)]);
+      const called = approvedOperation([eventAt({ type: 'step-acting', by: 'step:promote-database', data: call }, 80)]);
       expect(judged(called, abort)).toBe('past-no-return');
     });
     test('refuses an abort if the writer had already moved at planning time', () => {
-      const there = planned('lost', { topology: { database: known(database({ members: members('standby') })) } });
-      const operation = fold(opening(there.plan, there.facts));
+      const there = buildPlanAndFacts('lost', {
+        topology: { database: known(observedDatabase({ members: listMembers('standby') })) },
+      });
+      const operation = foldEvents(listRequestEvents(there.plan, there.facts));
       expect(judged(operation, abort)).toBe('past-no-return');
-      const refusal = evaluateVote(createVotingContext(config(), operation), abort, later(30));
+      const refusal = evaluateVote(createVotingContext(buildTestConfig(), operation), abort, timeAt(30));
       expect(refusal.accepted ? '' : refusal.refusal.sentence).toContain(STANDBY);
     });
     test('refuses an abort once the writer is observed in the target region', () => {
-      const underWay = planned('lost', { topology: { database: known(database({ status: 'failing-over' })) } });
+      const underWay = buildPlanAndFacts('lost', {
+        topology: { database: known(observedDatabase({ status: 'failing-over' })) },
+      });
       const look = { step: 'promote-database', movement: 'settled', says: '' } as const;
       const seen = (writer: string) =>
-        timed({ type: 'database-observed', by: 'step:promote-database', data: { ...look, writer } }, 80);
+        eventAt({ type: 'database-observed', by: 'step:promote-database', data: { ...look, writer } }, 80);
       expect(judged(approvedOperation([], underWay), abort)).toBe('accepted: chen');
       expect(judged(approvedOperation([seen('us-east-1')], underWay), abort)).toBe('accepted: chen');
       expect(judged(approvedOperation([seen('us-west-2')], underWay), abort)).toBe('past-no-return');
     });
     test('refuses an abort after the operation has ended', () => {
       const ended = { outcome: 'succeeded', why: '' } as const;
-      const over = approvedOperation([timed({ type: 'operation-ended', by: 'step:report', data: ended }, 400)]);
+      const over = approvedOperation([eventAt({ type: 'operation-ended', by: 'step:report', data: ended }, 400)]);
       expect(judged(over, abort)).toBe('operation-over');
     });
   });
@@ -236,8 +255,8 @@ describe('a vote', () => {
   describe('Retry and Skip', () => {
     const paused = (step: 'verify' | 'promote-database' | 'preflight') =>
       approvedOperation([
-        timed(
-          { type: 'step-paused', by: `step:${step}`, data: { step, why: 'no', deadline: later(9000), nonce: NONCE } },
+        eventAt(
+          { type: 'step-paused', by: `step:${step}`, data: { step, why: 'no', deadline: timeAt(9000), nonce: NONCE } },
           80,
         ),
       ]);
@@ -253,24 +272,31 @@ describe('a vote', () => {
     });
     test('refuses Retry with the nonce of an earlier pause', () => {
       const pause = (seconds: number, nonce: string) =>
-        timed(
-          { type: 'step-paused', by: 'step:verify', data: { step: 'verify', why: 'no', deadline: later(9000), nonce } },
+        eventAt(
+          {
+            type: 'step-paused',
+            by: 'step:verify',
+            data: { step: 'verify', why: 'no', deadline: timeAt(9000), nonce },
+          },
           seconds,
         );
       const resumed = { step: 'verify', choice: 'retry', by: 'bo' } as const;
       const again = approvedOperation([
         pause(80, NONCE),
-        timed({ type: 'step-resumed', by: 'bo', data: resumed }, 90),
+        eventAt({ type: 'step-resumed', by: 'bo', data: resumed }, 90),
         pause(99, 'a newer one'),
       ]);
       expect(judged(again, choose('retry', 'verify'))).toBe('decision-outdated');
       expect(judged(again, { ...choose('retry', 'verify'), nonce: 'a newer one' })).toBe('accepted: bo');
     });
     test('refuses a second decision about the same pause', () => {
-      const data = { step: 'verify', why: 'no', deadline: later(9000), nonce: NONCE } as const;
-      const pause = timed({ type: 'step-paused', by: 'step:verify', data }, 80);
+      const data = { step: 'verify', why: 'no', deadline: timeAt(9000), nonce: NONCE } as const;
+      const pause = eventAt({ type: 'step-paused', by: 'step:verify', data }, 80);
       const decided = (seconds: number) =>
-        fold([...opening(plan, facts), pause], [vote('chen', 'retry', seconds, plan, { step: 'verify' })]);
+        foldEvents(
+          [...listRequestEvents(plan, facts), pause],
+          [castVote('chen', 'retry', seconds, plan, { step: 'verify' })],
+        );
       expect(judged(decided(85), choose('skip', 'verify'))).toBe('already-decided');
       expect(judged(decided(70), choose('skip', 'verify'))).toBe('accepted: bo');
     });
@@ -282,8 +308,12 @@ describe('a vote', () => {
       const own = (choice: 'retry' | 'skip', step: VoteRequest['step']) => request('U0ANA', { choice, step });
       const pausedAt = (step: StepId) =>
         approvedOperation([
-          timed(
-            { type: 'step-paused', by: `step:${step}`, data: { step, why: 'no', deadline: later(9000), nonce: NONCE } },
+          eventAt(
+            {
+              type: 'step-paused',
+              by: `step:${step}`,
+              data: { step, why: 'no', deadline: timeAt(9000), nonce: NONCE },
+            },
             80,
           ),
         ]);
@@ -298,19 +328,19 @@ describe('a vote', () => {
       expect(judged(pausedAt('verify'), request('U0ANA', { choice: 'abort' }))).toBe('accepted: ana');
     });
     test('the requester can retry a step when one approval is enough', () => {
-      const one = config((raw) => Object.assign(raw['approvals'] as object, { promote: { people: 1 } }));
+      const one = buildTestConfig((raw) => Object.assign(raw['approvals'] as object, { promote: { people: 1 } }));
       const judgement = evaluateVote(
         { config: one, rule: one.approvals.promote, operation: paused('verify') },
         request('U0ANA', { choice: 'retry', step: 'verify' }),
-        later(100),
+        timeAt(100),
       );
       expect(judgement.accepted).toBe(true);
     });
     test.each([{ isWriterBack: true }, { isAfterInterruption: true }] as const)(
       'refuses Skip for a pause that blocks all steps: %j',
       (cause) => {
-        const data = { step: 'fence', why: 'no', deadline: later(9000), nonce: NONCE, ...cause } as const;
-        const held = approvedOperation([timed({ type: 'step-paused', by: 'step:fence', data }, 80)]);
+        const data = { step: 'fence', why: 'no', deadline: timeAt(9000), nonce: NONCE, ...cause } as const;
+        const held = approvedOperation([eventAt({ type: 'step-paused', by: 'step:fence', data }, 80)]);
         expect(judged(held, choose('skip', 'fence'))).toBe('skip-not-allowed');
         expect(judged(held, choose('retry', 'fence'))).toBe('accepted: bo');
       },
@@ -373,7 +403,7 @@ test('an operation without its own approval rule uses the rule for promote', () 
 });
 
 test('the approvers who have not yet voted are listed', () => {
-  const operation = asked(vote('bo', 'approve', 50, plan));
+  const operation = asked(castVote('bo', 'approve', 50, plan));
   const round = getCurrentRound(operation);
   expect(round && formatRemainingApprovers({ config: CONFIG, rule: rule(), operation }, round)).toBe('Chen Wei');
 });

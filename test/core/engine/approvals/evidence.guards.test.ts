@@ -1,16 +1,26 @@
 import { expect, test } from 'vitest';
 import { isApprovalProven } from '../../../../core/engine/approvals/evidence.ts';
-import { approvedOperation, chain, config, ID, opening, vote } from '../../fixture.ts';
+import {
+  approvedOperation,
+  buildTestConfig,
+  castVote,
+  chainEvents,
+  listRequestEvents,
+  OPERATION_ID,
+} from '../../fixture.ts';
 import { ask, decide, FACTS, PLAN } from '../rounds-fixture.ts';
 
 const EVIDENCE = {
-  opRecords: chain(`op#us-west-2#${ID}`, [...opening(PLAN, FACTS), decide(1, 'approved', 60, ['ana', 'bo'])]),
-  voteRecords: chain(`vote#us-west-2#${ID}`, [vote('bo', 'approve', 59, PLAN)]),
+  opRecords: chainEvents(`op#us-west-2#${OPERATION_ID}`, [
+    ...listRequestEvents(PLAN, FACTS),
+    decide(1, 'approved', 60, ['ana', 'bo']),
+  ]),
+  voteRecords: chainEvents(`vote#us-west-2#${OPERATION_ID}`, [castVote('bo', 'approve', 59, PLAN)]),
 };
 
 test('a signed decision proves an approval only together with its votes', () => {
-  expect(isApprovalProven(config(), approvedOperation(), EVIDENCE)).toBe(true);
-  expect(isApprovalProven(config(), approvedOperation(), { ...EVIDENCE, voteRecords: [] })).toBe(false);
+  expect(isApprovalProven(buildTestConfig(), approvedOperation(), EVIDENCE)).toBe(true);
+  expect(isApprovalProven(buildTestConfig(), approvedOperation(), { ...EVIDENCE, voteRecords: [] })).toBe(false);
 });
 
 test.each([
@@ -20,5 +30,5 @@ test.each([
     approvedOperation([ask(2, 2_000), decide(2, 'approved', 2_060, ['ana', 'bo'])]),
   ],
 ])('signed votes prove nothing for %s', (_, operation) => {
-  expect(isApprovalProven(config(), operation, EVIDENCE)).toBe(false);
+  expect(isApprovalProven(buildTestConfig(), operation, EVIDENCE)).toBe(false);
 });

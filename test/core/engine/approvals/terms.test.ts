@@ -20,31 +20,45 @@ import { getCurrentRound, type Operation } from '../../../../core/engine/operati
 import { evaluateGate, hasQuorum } from '../../../../core/engine/runner/gate.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { FAILOVER } from '../../acts.ts';
-import { config, digest, fold, later, NONCE, opening, planned, shop, timed, vote } from '../../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  foldEvents,
+  getShop,
+  hashText,
+  listRequestEvents,
+  NONCE,
+  timeAt,
+} from '../../fixture.ts';
 
-const THEN = config();
+const THEN = buildTestConfig();
 const TERMS = createTerms(THEN, 'promote', 'shop');
-const from = planned('lost', { terms: TERMS });
+const from = buildPlanAndFacts('lost', { terms: TERMS });
 const { plan, facts } = from;
 
 /** What is deployed afterwards. */
 const deployed = (
   change: (raw: { people: Record<string, object>; approvals: object; drills: { rota: string[] } }) => void,
-): Config => config((raw) => change(raw as never));
+): Config => buildTestConfig((raw) => change(raw as never));
 const without = (person: string): Config =>
   deployed(({ people }) => Object.assign(people[person] ?? {}, { approver: false }));
 const oneMore = deployed(({ approvals }) => Object.assign(approvals, { promote: { people: 3 } }));
 
-type Votes = Parameters<typeof fold>[1] & object;
-const asked = (...votes: Votes): Operation => fold(opening(plan, facts, 'ana', TERMS), votes);
+type Votes = Parameters<typeof foldEvents>[1] & object;
+const asked = (...votes: Votes): Operation => foldEvents(listRequestEvents(plan, facts, 'ana', TERMS), votes);
 const decided: NewEvent = {
   type: 'approval-decided',
   by: 'muster',
   data: { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
 };
-const decidedOperation = (...more: Parameters<typeof fold>[0]): Operation =>
-  fold([...opening(plan, facts, 'ana', TERMS), timed(decided, 60), ...more], [vote('bo', 'approve', 50, plan)]);
-const moved = timed(
+const decidedOperation = (...more: Parameters<typeof foldEvents>[0]): Operation =>
+  foldEvents(
+    [...listRequestEvents(plan, facts, 'ana', TERMS), eventAt(decided, 60), ...more],
+    [castVote('bo', 'approve', 50, plan)],
+  );
+const moved = eventAt(
   {
     type: 'step-acting',
     by: 'step:promote-database',
@@ -56,7 +70,7 @@ const moved = timed(
 function state(operation: Operation, of: Config) {
   const round = getCurrentRound(operation);
   if (round === undefined) throw new Error('no one was asked');
-  return evaluateQuorum(createVotingContext(of, operation), round, later(100));
+  return evaluateQuorum(createVotingContext(of, operation), round, timeAt(100));
 }
 
 describe('approvals across deployments', () => {
@@ -76,11 +90,11 @@ describe('approvals across deployments', () => {
     ],
   ])('an approval stays valid after a deployment in which %s', (_, today) => {
     expect(hasQuorum(today, decidedOperation())).toBe(true);
-    expect(evaluateGate(today, decidedOperation(), 'promote-database', later(100))).toEqual({ do: 'run' });
-    expect(evaluateGate(today, decidedOperation(moved), 'switch-traffic', later(200))).toEqual({ do: 'run' });
+    expect(evaluateGate(today, decidedOperation(), 'promote-database', timeAt(100))).toEqual({ do: 'run' });
+    expect(evaluateGate(today, decidedOperation(moved), 'switch-traffic', timeAt(200))).toEqual({ do: 'run' });
   });
   test('a deployment that lowers the quorum does not approve an earlier request', () => {
-    const alone = fold([...opening(plan, facts, 'ana', TERMS), timed(decided, 60)]);
+    const alone = foldEvents([...listRequestEvents(plan, facts, 'ana', TERMS), eventAt(decided, 60)]);
     const easier = deployed(({ approvals }) => Object.assign(approvals, { promote: { people: 1 } }));
     expect(hasQuorum(easier, alone)).toBe(false);
   });
@@ -89,16 +103,16 @@ describe('approvals across deployments', () => {
 describe('a deployment while a request awaits approval', () => {
   test('a pending request keeps the approval rule that it began with', () => {
     expect(getApprovalRule(asked()).people).toBe(2);
-    expect(state(asked(vote('bo', 'approve', 50, plan)), oneMore).state).toBe('approved');
+    expect(state(asked(castVote('bo', 'approve', 50, plan)), oneMore).state).toBe('approved');
     const easier = deployed(({ approvals }) => Object.assign(approvals, { promote: { people: 1 } }));
     expect(state(asked(), easier)).toMatchObject({ state: 'pending', missingCount: 1 });
   });
   test('a vote stops counting when a deployment removes that approver', () => {
-    expect(state(asked(vote('bo', 'approve', 50, plan)), without('bo'))).toMatchObject({
+    expect(state(asked(castVote('bo', 'approve', 50, plan)), without('bo'))).toMatchObject({
       state: 'pending',
       approverIds: ['ana'],
     });
-    expect(state(asked(vote('bo', 'approve', 50, plan)), without('ana'))).toMatchObject({
+    expect(state(asked(castVote('bo', 'approve', 50, plan)), without('ana'))).toMatchObject({
       state: 'pending',
       approverIds: ['bo'],
     });
@@ -106,7 +120,7 @@ describe('a deployment while a request awaits approval', () => {
   });
   test('ignores votes from approvers or Slack accounts that were added after the request', () => {
     const dee = deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true }));
-    expect(state(asked(vote('dee', 'approve', 50, plan)), dee)).toMatchObject({
+    expect(state(asked(castVote('dee', 'approve', 50, plan)), dee)).toMatchObject({
       state: 'pending',
       approverIds: ['ana'],
     });
@@ -114,7 +128,7 @@ describe('a deployment while a request awaits approval', () => {
       Object.assign(people['dee'] ?? {}, { slack: ['U0OTHER'] });
       Object.assign(people['bo'] ?? {}, { slack: ['U0BO', 'U0DEE'] });
     });
-    const byDees = vote('bo', 'approve', 50, plan);
+    const byDees = castVote('bo', 'approve', 50, plan);
     const data = { ...byDees.event.data, slackUser: 'U0DEE' };
     expect(state(asked({ ...byDees, event: { ...byDees.event, data } as NewEvent }), lent).state).toBe('pending');
   });
@@ -139,18 +153,18 @@ describe('a button pressed after a deployment', () => {
     reason: 'because',
   });
   const judged = (of: Config, operation: Operation, request: VoteRequest) => {
-    const judgement = evaluateVote(createVotingContext(of, operation), request, later(100));
+    const judgement = evaluateVote(createVotingContext(of, operation), request, timeAt(100));
     return judgement.accepted ? 'accepted' : judgement.refusal.code;
   };
   const dee = deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true }));
-  const paused = (...more: Parameters<typeof fold>[0]) =>
+  const paused = (...more: Parameters<typeof foldEvents>[0]) =>
     decidedOperation(
       ...more,
-      timed(
+      eventAt(
         {
           type: 'step-paused',
           by: 'step:verify',
-          data: { step: 'verify', why: 'no', deadline: later(9_000), nonce: NONCE },
+          data: { step: 'verify', why: 'no', deadline: timeAt(9_000), nonce: NONCE },
         },
         80,
       ),
@@ -171,71 +185,71 @@ describe('a button pressed after a deployment', () => {
     expect(judged(without('bo'), paused(moved), press('U0BO', 'retry'))).toBe('accepted');
     const pressed = paused(moved).rounds[0]?.votes ?? [];
     expect(pressed).toHaveLength(1);
-    const resumed = fold(
+    const resumed = foldEvents(
       [
-        ...opening(plan, facts, 'ana', TERMS),
-        timed(decided, 60),
+        ...listRequestEvents(plan, facts, 'ana', TERMS),
+        eventAt(decided, 60),
         moved,
-        timed(
+        eventAt(
           {
             type: 'step-paused',
             by: 'step:verify',
-            data: { step: 'verify', why: 'no', deadline: later(9_000), nonce: 'n' },
+            data: { step: 'verify', why: 'no', deadline: timeAt(9_000), nonce: 'n' },
           },
           80,
         ),
       ],
-      [vote('bo', 'approve', 50, plan), vote('bo', 'retry', 90, plan, { step: 'verify' })],
+      [castVote('bo', 'approve', 50, plan), castVote('bo', 'retry', 90, plan, { step: 'verify' })],
     );
-    expect(evaluateGate(without('bo'), resumed, 'verify', later(100)).do).toBe('resume');
+    expect(evaluateGate(without('bo'), resumed, 'verify', timeAt(100)).do).toBe('resume');
   });
   test('a pending Retry is ignored once its approver is removed', () => {
-    const pressed = fold(
+    const pressed = foldEvents(
       [
-        ...opening(plan, facts, 'ana', TERMS),
-        timed(decided, 60),
-        timed(
+        ...listRequestEvents(plan, facts, 'ana', TERMS),
+        eventAt(decided, 60),
+        eventAt(
           {
             type: 'step-paused',
             by: 'step:verify',
-            data: { step: 'verify', why: 'no', deadline: later(9_000), nonce: 'n' },
+            data: { step: 'verify', why: 'no', deadline: timeAt(9_000), nonce: 'n' },
           },
           80,
         ),
       ],
-      [vote('bo', 'approve', 50, plan), vote('chen', 'retry', 90, plan, { step: 'verify' })],
+      [castVote('bo', 'approve', 50, plan), castVote('chen', 'retry', 90, plan, { step: 'verify' })],
     );
-    expect(evaluateGate(THEN, pressed, 'verify', later(100)).do).toBe('resume');
-    expect(evaluateGate(without('chen'), pressed, 'verify', later(100)).do).toBe('wait');
+    expect(evaluateGate(THEN, pressed, 'verify', timeAt(100)).do).toBe('resume');
+    expect(evaluateGate(without('chen'), pressed, 'verify', timeAt(100)).do).toBe('wait');
   });
 });
 
 describe('the stored configuration of an operation', () => {
   const led = (target: string): Config =>
-    config((raw) => {
+    buildTestConfig((raw) => {
       const { traffic } = raw.applications.shop as { traffic: { standby: object } };
       Object.assign(traffic.standby, { target });
     });
   const elsewhere = led('other-usw2.us-west-2.elb.amazonaws.com');
 
   test('steps use the configuration that was stored with the request', () => {
-    expect(getApprovedApp(asked())).toEqual(shop());
+    expect(getApprovedApp(asked())).toEqual(getShop());
   });
   test('the plan’s hash covers the stored configuration', () => {
     const other = createTerms(elsewhere, 'promote', 'shop');
     const hashes = [TERMS, other, { ...TERMS, rule: { ...TERMS.rule, people: 3 } }, { ...TERMS, approvers: [] }].map(
-      (terms: Terms) => hashPlan({ ...plan, terms: hashTerms(terms, digest) }, digest),
+      (terms: Terms) => hashPlan({ ...plan, terms: hashTerms(terms, hashText) }, hashText),
     );
     expect(new Set(hashes).size).toBe(4);
-    expect(plan.terms).toBe(hashTerms(TERMS, digest));
+    expect(plan.terms).toBe(hashTerms(TERMS, hashText));
   });
   test('the stored configuration keeps its hash after a JSON round trip', () => {
     const stored = JSON.parse(JSON.stringify(TERMS)) as Terms;
     expect(areSameTerms(stored, TERMS)).toBe(true);
-    expect(hashTerms(stored, digest)).toBe(plan.terms);
+    expect(hashTerms(stored, hashText)).toBe(plan.terms);
   });
   test('the largest application’s stored configuration fits DynamoDB’s 400 KB item limit', () => {
-    const app = shop();
+    const app = getShop();
     const [service] = app.services;
     if (service === undefined) throw new Error('the example has a service');
     const services = Array.from({ length: 50 }, (_, index) => ({ ...service, name: `${'s'.repeat(28)}${index}` }));

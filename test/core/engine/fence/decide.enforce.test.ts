@@ -6,21 +6,24 @@ import type { FenceObservation } from '../../../../core/engine/fence/observation
 import { findDecidingOperation, findFenceHolder, isFencing } from '../../../../core/engine/intent.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../../../core/steps/fence/verdict.ts';
 import {
-  approvals,
-  approvedBy,
-  end,
-  fenceStep,
-  lifted,
-  noReturn,
-  operationWith,
+  APPROVING_VOTES,
+  approvedAt,
+  buildOperation,
+  fenceLiftedAt,
+  fenceStepDone,
+  noReturnAt,
+  operationEnded,
   promoted,
 } from '../../../lambdas/reconciler/operations.ts';
-import { ended, silent, throttled } from '../../../lambdas/steps/fixture.ts';
-import { FAILOVER, setCapacity } from '../../acts.ts';
-import { HOME, later, service, shop, timed } from '../../fixture.ts';
+import { silent, stepDone, throttled } from '../../../lambdas/steps/fixture.ts';
+import { capacityAct, FAILOVER } from '../../acts.ts';
+import { eventAt, getShop, HOME, observedService, timeAt } from '../../fixture.ts';
 
 type Seen = FenceObservation['services'][number];
-const ok = (change: Partial<ServiceObserved>): Seen => ({ ok: true, value: service({ region: HOME, ...change }) });
+const ok = (change: Partial<ServiceObserved>): Seen => ({
+  ok: true,
+  value: observedService({ region: HOME, ...change }),
+});
 const no: Seen = { ok: false, failure: silent };
 const stopped = (name: string, running = 0): Seen => ok({ name, min: 0, desired: 0, running });
 const awake = ok({ name: 'web', min: 4, desired: 6, max: 24, running: 6 });
@@ -40,7 +43,7 @@ const decide = (
   listeners: FenceObservation['listeners'] = [],
 ) => {
   const { plan } = promoted('unreachable');
-  return decideFence({ listeners, services, workers }, { plan, app: shop(), parts: ALL_FENCE_PARTS });
+  return decideFence({ listeners, services, workers }, { plan, app: getShop(), parts: ALL_FENCE_PARTS });
 };
 
 describe('decideFence', () => {
@@ -48,7 +51,7 @@ describe('decideFence', () => {
     const { changes, fence } = decide([awake, stopped('orders')]);
     expect(changes).toMatchObject([
       {
-        act: setCapacity('ecs web', 'us-east-1', [0, 0, 24]),
+        act: capacityAct('ecs web', 'us-east-1', [0, 0, 24]),
         change: { region: HOME, before: { min: 4, desired: 6, max: 24 }, after: { min: 0, desired: 0, max: 24 } },
       },
     ]);
@@ -107,13 +110,16 @@ describe('decideFence', () => {
 });
 
 describe('fence ownership and state', () => {
-  const declined = operationWith([end('declined', 500)]);
-  const running = operationWith([...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)], approvals);
+  const declined = buildOperation([operationEnded('declined', 500)]);
+  const running = buildOperation(
+    [...approvedAt(60), fenceStepDone('unreachable', 70), noReturnAt(80)],
+    APPROVING_VOTES,
+  );
 
   test('a forced promote’s fence stays unconfirmed until home is observed stopped', () => {
     expect(lacksConfirmedFence(promoted('unreachable'))).toBe(true);
     expect(lacksConfirmedFence(promoted('fenced'))).toBe(false);
-    const observed = timed(
+    const observed = eventAt(
       { type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'fenced', detail: 'at rest' } },
       900,
     );
@@ -128,29 +134,31 @@ describe('fence ownership and state', () => {
 
   test('the fence is `unknown` while a worker may still be enabled at home', () => {
     const data = { step: 'switch-workers' as const, outcome: 'unconfirmed' as const, detail: 'nightly in us-east-1' };
-    const stranded = timed({ type: 'step-done', by: 'step:switch-workers', data }, 90);
+    const stranded = eventAt({ type: 'step-done', by: 'step:switch-workers', data }, 90);
     expect(getLatestFenceVerdict(promoted('fenced', [stranded]))).toMatchObject({ fence: 'unknown' });
   });
 
   test('dates the fence from when both tasks and workers had stopped', () => {
     const findStoppedAt = (workersStopped_s: number, outcome: 'done' | 'not-needed' = 'done') =>
-      getLatestFenceVerdict(promoted('fenced', [ended('switch-workers', workersStopped_s, outcome)]))?.at;
+      getLatestFenceVerdict(promoted('fenced', [stepDone('switch-workers', workersStopped_s, outcome)]))?.at;
     expect([findStoppedAt(90), findStoppedAt(65), findStoppedAt(90, 'not-needed')]).toEqual([
-      later(90),
-      later(70),
-      later(70),
+      timeAt(90),
+      timeAt(70),
+      timeAt(70),
     ]);
   });
 
   test('a running promote owns the fence from its point of no return', () => {
     expect(findFenceHolder([running])).toBe(running);
-    expect(findFenceHolder([operationWith([...approvedBy(60), fenceStep('draining', 70)], approvals)])).toBeUndefined();
+    expect(
+      findFenceHolder([buildOperation([...approvedAt(60), fenceStepDone('draining', 70)], APPROVING_VOTES)]),
+    ).toBeUndefined();
   });
 
   test.each(['failed', 'aborted'] as const)(
     'a promote still owns the fence if it %s after the point of no return',
     (outcome) => {
-      const over = operationWith([...approvedBy(60), noReturn(80), end(outcome, 400)], approvals);
+      const over = buildOperation([...approvedAt(60), noReturnAt(80), operationEnded(outcome, 400)], APPROVING_VOTES);
       expect(findFenceHolder([over])).toBe(over);
       expect(lacksConfirmedFence(over)).toBe(true);
     },
@@ -158,34 +166,36 @@ describe('fence ownership and state', () => {
 
   test('a promote that ended without moving anything owns no fence', () => {
     const refused = { step: 'promote-database' as const, act: FAILOVER, error: 'no' };
-    const takenBack = timed({ type: 'step-refused', by: 'step:promote-database', data: refused }, 85);
-    expect(isFencing(operationWith([...approvedBy(60), end('failed', 400)], approvals))).toBe(false);
-    expect(isFencing(operationWith([...approvedBy(60), noReturn(80), takenBack, end('failed', 400)], approvals))).toBe(
-      false,
-    );
+    const takenBack = eventAt({ type: 'step-refused', by: 'step:promote-database', data: refused }, 85);
+    expect(isFencing(buildOperation([...approvedAt(60), operationEnded('failed', 400)], APPROVING_VOTES))).toBe(false);
+    expect(
+      isFencing(
+        buildOperation([...approvedAt(60), noReturnAt(80), takenBack, operationEnded('failed', 400)], APPROVING_VOTES),
+      ),
+    ).toBe(false);
   });
 
   test('a forced promote keeps its fence while later requests are pending or declined', () => {
     const moved = promoted('unreachable');
     expect(findDecidingOperation([declined, moved])).toBe(moved);
     expect(findFenceHolder([declined, moved])).toBe(moved);
-    expect(findDecidingOperation([operationWith(), moved])).toBeUndefined();
-    expect(findFenceHolder([operationWith(), moved])).toBe(moved);
+    expect(findDecidingOperation([buildOperation(), moved])).toBeUndefined();
+    expect(findFenceHolder([buildOperation(), moved])).toBe(moved);
     expect(findFenceHolder([promoted('fenced'), moved])).not.toBe(moved);
   });
 
   test('the fence ends once a failback starts the home region’s services', () => {
     const moved = promoted('unreachable');
-    const back = { ...operationWith(), plan: { ...moved.plan, from: moved.plan.to, to: moved.plan.from } };
+    const back = { ...buildOperation(), plan: { ...moved.plan, from: moved.plan.to, to: moved.plan.from } };
     expect(findFenceHolder([back, moved])).toBe(moved);
-    const starts = operationWith([
-      timed({ type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: moved.plan.from } }, 60),
+    const starts = buildOperation([
+      eventAt({ type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: moved.plan.from } }, 60),
     ]);
     expect(findFenceHolder([{ ...starts, plan: back.plan }, moved])).toBeUndefined();
   });
 
   test('a lifted fence has no owner and causes no warning', () => {
-    const over = promoted('unreachable', [lifted(900)]);
+    const over = promoted('unreachable', [fenceLiftedAt(900)]);
     expect(findFenceHolder([over])).toBeUndefined();
     expect(lacksConfirmedFence(over)).toBe(false);
   });

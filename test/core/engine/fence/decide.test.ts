@@ -15,19 +15,19 @@ import {
   FenceStateSchema,
   isFenceConfirmed,
 } from '../../../../core/engine/fence/observation.ts';
-import { withApi } from '../../../lambdas/entrances-fixture.ts';
-import { HOME, planned, STANDBY, service, shop } from '../../fixture.ts';
-import { naming } from '../../naming.ts';
+import { withApiEntrance } from '../../../lambdas/entrances-fixture.ts';
+import { buildPlanAndFacts, getShop, HOME, observedService, STANDBY } from '../../fixture.ts';
+import { textContaining } from '../../text-containing.ts';
 
-const app = shop();
-const FORCED: FenceScope = { plan: planned('lost', { app }).plan, app, parts: ALL_FENCE_PARTS };
+const app = getShop();
+const FORCED: FenceScope = { plan: buildPlanAndFacts('lost', { app }).plan, app, parts: ALL_FENCE_PARTS };
 const SILENT = { ok: false, failure: { kind: 'silent', text: 'no answer' } } as const;
 const THROTTLED = { ok: false, failure: { kind: 'throttled', text: 'Rate exceeded' } } as const;
 const answer = <T>(value: T) => ({ ok: true, value }) as const;
 
 /** Behind the load balancer, and stopped. */
 const web = (change: Partial<ServiceObserved> = {}) =>
-  answer(service({ region: HOME, min: 0, desired: 0, running: 0, ...change }));
+  answer(observedService({ region: HOME, min: 0, desired: 0, running: 0, ...change }));
 const orders = (change: Partial<ServiceObserved> = {}) => web({ name: 'orders', ...change });
 const listener = (change: Partial<ListenerBlockState> = {}) =>
   answer({ arn: 'arn:listener', isBlocking: true, blocker: undefined, ...change });
@@ -166,7 +166,7 @@ test('a resource counts as running until it is observed stopped', () => {
 });
 
 describe('the fence’s summary', () => {
-  const { plan: switchover } = planned('healthy', { app });
+  const { plan: switchover } = buildPlanAndFacts('healthy', { app });
   const ofReplica = { ...switchover, database: { ...switchover.database, kind: 'rds-replica' } } as typeof switchover;
 
   test.each([
@@ -193,7 +193,7 @@ describe('the fence’s summary', () => {
     ['why no rule is possible', { listeners: [BARRED, THROTTLED] }, ['not turned away', 'priority 1', 'Rate exceeded']],
     ['that a daemon needs them', { services: [web(), orders(DAEMON)] }, [`orders 2 (${DAEMON_STOP_HINT})`]],
   ])('the fence summary tells %s', (_, seen, facts) => {
-    expect(decide(seen).detail).toEqual(naming(...facts));
+    expect(decide(seen).detail).toEqual(textContaining(...facts));
   });
   test('the fence summary lists the resources that are still running', () => {
     const workers = [OFF, ON, cron(inState('enabled', 'another role'), 'weekly'), cron(SILENT, 'yearly')];
@@ -205,7 +205,7 @@ describe('the fence’s summary', () => {
 });
 
 test('a planned move reports unresponsive services without calling their region down', () => {
-  const scope = { ...FORCED, plan: planned('healthy', { app }).plan };
+  const scope = { ...FORCED, plan: buildPlanAndFacts('healthy', { app }).plan };
   const { detail } = decideFence({ listeners: [], services: [SILENT], workers: [] }, scope);
   expect(detail).toBe(`the services of ${HOME} do not answer, and their tasks may still run`);
 });
@@ -214,5 +214,5 @@ test.each<[FenceState, string[]]>([
   ['draining', ['app/web/1/http', 'app/web/1/https']],
   ['closed', ['app/web/1/https', 'app/api/2/https']],
 ])('two entrances with draining tasks are %s behind the listeners %j', (fence, listeners) => {
-  expect(decide({ services: DRAINS }, { app: { ...withApi(app), fence: { listeners } } }).fence).toBe(fence);
+  expect(decide({ services: DRAINS }, { app: { ...withApiEntrance(app), fence: { listeners } } }).fence).toBe(fence);
 });

@@ -6,15 +6,15 @@ import {
   hasTrafficPropagated,
 } from '../../../../core/engine/fence/lift.ts';
 import type { Note } from '../../../../core/engine/runner/notes.ts';
-import { at_ms, lost, operationWith } from '../../../lambdas/reconciler/operations.ts';
-import { acted } from '../../../lambdas/steps/fixture.ts';
+import { buildOperation, FORCED_PROMOTE, timeAt_ms } from '../../../lambdas/reconciler/operations.ts';
+import { stepActing } from '../../../lambdas/steps/fixture.ts';
 import { PUT_FLAG } from '../../acts.ts';
-import { HOME, members, STANDBY, shop, timed } from '../../fixture.ts';
+import { eventAt, getShop, HOME, listMembers, STANDBY } from '../../fixture.ts';
 
 describe('the fence of an application with a database', () => {
   const view = (writer: 'home' | 'standby', behind = '', status = 'available'): GlobalClusterMembership => ({
     status,
-    members: members(writer).map((one) =>
+    members: listMembers(writer).map((one) =>
       one.region === behind ? { ...one, synchronization: 'pending-resync' } : one,
     ),
   });
@@ -32,12 +32,12 @@ describe('the fence of an application with a database', () => {
     ['stays in force while the writer leaves home', HOME, view('home', '', 'failing-over'), true, undefined],
     ['stays in force without a second answer', HOME, undefined, true, undefined],
   ])('the fence %s', (_, writerRegion, writerRegionView, isFenced, expected) => {
-    expect(findFenceLiftByWriter(lost.plan, writerRegion, writerRegionView, isFenced)).toEqual(expected);
+    expect(findFenceLiftByWriter(FORCED_PROMOTE.plan, writerRegion, writerRegionView, isFenced)).toEqual(expected);
   });
 });
 
 test('without a database, home is restored when users are routed back to it', () => {
-  expect(createFenceLiftByTraffic(lost.plan)).toEqual({
+  expect(createFenceLiftByTraffic(FORCED_PROMOTE.plan)).toEqual({
     cause: 'users-led-back',
     why: expect.stringContaining(`led to ${HOME}`),
     restores: true,
@@ -45,10 +45,10 @@ test('without a database, home is restored when users are routed back to it', ()
 });
 
 describe('hasTrafficPropagated', () => {
-  const traffic = { ...shop().traffic, ttl_s: 30 };
+  const traffic = { ...getShop().traffic, ttl_s: 30 };
   const noted = (note: Note, seconds: number) =>
-    timed({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'switch-traffic', note } }, seconds);
-  const switched = [acted('switch-traffic', PUT_FLAG, 100), acted('switch-traffic', PUT_FLAG, 200)];
+    eventAt({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'switch-traffic', note } }, seconds);
+  const switched = [stepActing('switch-traffic', PUT_FLAG, 100), stepActing('switch-traffic', PUT_FLAG, 200)];
 
   test.each([
     ['the last call of the step', switched, 200],
@@ -56,11 +56,11 @@ describe('hasTrafficPropagated', () => {
     ['record sets that were moved later', [...switched, noted({ kind: 'records-moved' }, 900)], 900],
   ])('a traffic change takes the TTL plus three minutes to propagate, counted from %s', (_, events, changed_s) => {
     const hasPropagatedAfter = (seconds: number) =>
-      hasTrafficPropagated(operationWith(events), { traffic }, at_ms(changed_s + seconds));
+      hasTrafficPropagated(buildOperation(events), { traffic }, timeAt_ms(changed_s + seconds));
     expect([210, 211].map(hasPropagatedAfter)).toEqual([false, true]);
   });
 
   test('traffic counts as propagated immediately if Muster has changed nothing', () => {
-    expect(hasTrafficPropagated(operationWith(), { traffic }, at_ms(10))).toBe(true);
+    expect(hasTrafficPropagated(buildOperation(), { traffic }, timeAt_ms(10))).toBe(true);
   });
 });

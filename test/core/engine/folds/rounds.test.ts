@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
-import { fold, later, NONCE, opening, timed, vote } from '../../fixture.ts';
+import { castVote, eventAt, foldEvents, listRequestEvents, NONCE, timeAt } from '../../fixture.ts';
 import { ask, decide, FACTS, failPage, PLAN, PLAN_HASH, page, type Timed } from '../rounds-fixture.ts';
 
-const OPENING = opening(PLAN, FACTS);
+const OPENING = listRequestEvents(PLAN, FACTS);
 const OTHER_PLAN = { ...PLAN, maxLoss_s: 900 };
 const listRounds = (events: readonly Timed[], votes: readonly Timed[] = []) =>
-  fold([...OPENING, ...events], votes).rounds;
+  foldEvents([...OPENING, ...events], votes).rounds;
 
 describe('an approval round', () => {
   test('a new approval round is undecided and refers to the current plan', () => {
@@ -16,9 +16,9 @@ describe('an approval round', () => {
         planHash: PLAN_HASH,
         plan: PLAN,
         facts: FACTS,
-        askedAt: later(6),
+        askedAt: timeAt(6),
         askedBy: 'step:request-approval',
-        deadline: later(900),
+        deadline: timeAt(900),
         why: null,
         isRenewal: false,
         nonce: NONCE,
@@ -28,15 +28,15 @@ describe('an approval round', () => {
     ]);
   });
   test('a later approval round has its own plan and inherits no votes', () => {
-    const facts = { ...FACTS, observedAt: later(70) };
+    const facts = { ...FACTS, observedAt: timeAt(70) };
     const own = { plan: OTHER_PLAN, planHash: 'other', facts, isRenewal: true, lostRegion: 'us-east-1' } as const;
-    const [, second] = listRounds([ask(2, 70, own)], [vote('bo', 'approve', 50, PLAN)]);
+    const [, second] = listRounds([ask(2, 70, own)], [castVote('bo', 'approve', 50, PLAN)]);
     expect(second).toMatchObject({ ...own, votes: [] });
   });
   test('an approval round keeps its first decision', () => {
     const rounds = listRounds([ask(2, 20), decide(1, 'declined', 30, ['bo']), decide(1, 'approved', 40, ['ana'])]);
     expect(rounds.map(({ decision }) => decision)).toEqual([
-      { outcome: 'declined', by: ['bo'], at: later(30) },
+      { outcome: 'declined', by: ['bo'], at: timeAt(30) },
       undefined,
     ]);
   });
@@ -44,12 +44,12 @@ describe('an approval round', () => {
     ['promote-database', 'not-needed'],
     ['fence', undefined],
   ])('an open round becomes `not-needed` only when the step that opened it finishes: %s', (step, outcome) => {
-    const done = timed({ type: 'step-done', by: `step:${step}`, data: { step, outcome: 'done', detail: '' } }, 90);
+    const done = eventAt({ type: 'step-done', by: `step:${step}`, data: { step, outcome: 'done', detail: '' } }, 90);
     const rounds = listRounds([ask(2, 20), decide(2, 'declined', 30), ask(3, 40), done]);
     expect(rounds.map(({ decision }) => decision?.outcome)).toEqual([undefined, 'declined', outcome]);
   });
   test('an approval round keeps its newest task token', () => {
-    const wait = (token: string) => timed({ type: 'approval-waiting', by: 'muster', data: { round: 2, token } }, 30);
+    const wait = (token: string) => eventAt({ type: 'approval-waiting', by: 'muster', data: { round: 2, token } }, 30);
     expect(listRounds([ask(2, 20), wait('old'), wait('new')]).map(({ taskToken: token }) => token)).toEqual([
       undefined,
       'new',
@@ -57,7 +57,7 @@ describe('an approval round', () => {
   });
   test.each([
     ['both were sent', [page(2, 1, 30), page(2, 2, 40)], [1, 2], undefined],
-    ['the second failed', [page(2, 1, 30), page(2, 2, 40), failPage(2, 2, 41)], [1], later(41)],
+    ['the second failed', [page(2, 1, 30), page(2, 2, 40), failPage(2, 2, 41)], [1], timeAt(41)],
     ['the first failed', [page(2, 1, 30), failPage(2, 1, 31), page(2, 2, 40)], [2], undefined],
   ])('an approval round records which pager notifications were sent: %s', (_, pages, sentPageStages, pageFailedAt) => {
     const [, second] = listRounds([page(1, 3, 10), ask(2, 20), ...pages]);
@@ -79,16 +79,16 @@ describe('a vote', () => {
   ] as const)(
     'a vote to %s counts %i times for another plan, and %i times after the deadline',
     (choice, other, late) => {
-      expect(countVotes(vote('bo', choice, 900, PLAN))).toBe(1);
-      expect(countVotes(vote('bo', choice, 50, OTHER_PLAN))).toBe(other);
-      expect(countVotes(vote('bo', choice, 901, PLAN))).toBe(late);
+      expect(countVotes(castVote('bo', choice, 900, PLAN))).toBe(1);
+      expect(countVotes(castVote('bo', choice, 50, OTHER_PLAN))).toBe(other);
+      expect(countVotes(castVote('bo', choice, 901, PLAN))).toBe(late);
     },
   );
   test('a vote counts only in its own round, and only if it was accepted', () => {
     const votes = [
-      vote('ana', 'approve', 30, PLAN, { round: 3 }),
-      vote('bo', 'approve', 31, PLAN, { round: 2 }),
-      vote('chen', 'approve', 32, PLAN, { round: 2, accepted: false }),
+      castVote('ana', 'approve', 30, PLAN, { round: 3 }),
+      castVote('bo', 'approve', 31, PLAN, { round: 2 }),
+      castVote('chen', 'approve', 32, PLAN, { round: 2, accepted: false }),
     ];
     expect(
       listRounds([ask(2, 20)], votes).map((round) => [round.votes.map((v) => v.identity), round.armedHold]),
@@ -98,11 +98,11 @@ describe('a vote', () => {
     ]);
   });
   test('only a vote to extend moves the deadline', () => {
-    const votes = [vote('bo', 'approve', 50, PLAN), vote('chen', 'extend', 51, PLAN)];
-    expect(listRounds([], votes)[0]?.deadline).toBe(later(900 + 15 * 60));
+    const votes = [castVote('bo', 'approve', 50, PLAN), castVote('chen', 'extend', 51, PLAN)];
+    expect(listRounds([], votes)[0]?.deadline).toBe(timeAt(900 + 15 * 60));
   });
   test('a withheld automatic vote records its reason and does not count as an approval', () => {
-    const [held] = listRounds([], [vote('Muster', 'armed', 70, PLAN, { accepted: false, reason: 'home answers' })]);
-    expect(held).toMatchObject({ votes: [], armedHold: { says: 'home answers', at: later(70) } });
+    const [held] = listRounds([], [castVote('Muster', 'armed', 70, PLAN, { accepted: false, reason: 'home answers' })]);
+    expect(held).toMatchObject({ votes: [], armedHold: { says: 'home answers', at: timeAt(70) } });
   });
 });

@@ -3,10 +3,10 @@ import { getComputeRules } from '../../../../core/compute/kinds.ts';
 import { unescapeMrkdwn } from '../../../../core/engine/format/block-kit.ts';
 import { quoteNotice } from '../../../../core/engine/format/notice.ts';
 import { withDriver } from '../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
-import { STANDBY, shop } from '../../fixture.ts';
+import { getShop, STANDBY } from '../../fixture.ts';
 
 test('a notice does not truncate ECS and EKS scaling commands', () => {
-  const notices = shop()
+  const notices = getShop()
     .services.flatMap((service) => [service, withDriver('eks', service)])
     .flatMap((service) => getComputeRules(service).listScaleCommands('standby', STANDBY, service.active))
     .map((command) => `To add capacity: \`${command}\``);

@@ -6,10 +6,20 @@ import type { LedgerRecord } from '../../../../core/engine/ledger/ledger.ts';
 import { findChainFault } from '../../../../core/engine/ledger/stored.ts';
 import { foldOperation } from '../../../../core/engine/operation.ts';
 import { FAILOVER, PUT_FLAG } from '../../acts.ts';
-import { approvedOperation, chain, fold, ID, later, opening, planned, timed, vote } from '../../fixture.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  castVote,
+  chainEvents,
+  eventAt,
+  foldEvents,
+  listRequestEvents,
+  OPERATION_ID,
+  timeAt,
+} from '../../fixture.ts';
 
-const { plan, facts } = planned();
-const records = chain(`op#us-west-2#${ID}`, opening(plan, facts));
+const { plan, facts } = buildPlanAndFacts();
+const records = chainEvents(`op#us-west-2#${OPERATION_ID}`, listRequestEvents(plan, facts));
 const replaced = (index: number, change: (record: LedgerRecord) => LedgerRecord): LedgerRecord[] =>
   records.map((record, at) => (at === index ? change(record) : record));
 
@@ -55,34 +65,41 @@ describe('folding ledger events into an operation', () => {
     }) as const;
 
   test('an event stream that does not begin with a draft yields no operation', () => {
-    const events = chain(`op#us-west-2#${ID}`, opening(plan, facts)).map(({ event }) => event);
-    expect(foldOperation(ID, events, [], [])?.application).toBe('shop');
-    expect(foldOperation(ID, events.slice(1), [], [])).toBeUndefined();
+    const events = chainEvents(`op#us-west-2#${OPERATION_ID}`, listRequestEvents(plan, facts)).map(
+      ({ event }) => event,
+    );
+    expect(foldOperation(OPERATION_ID, events, [], [])?.application).toBe('shop');
+    expect(foldOperation(OPERATION_ID, events.slice(1), [], [])).toBeUndefined();
   });
   test('the first irreversible call marks the point of no return', () => {
-    const operation = approvedOperation([timed(acting(PUT_FLAG), 70), timed(acting(FAILOVER, true), 80)]);
-    expect(operation.noReturn).toEqual({ how: 'called', act: FAILOVER, at: later(80) });
+    const operation = approvedOperation([eventAt(acting(PUT_FLAG), 70), eventAt(acting(FAILOVER, true), 80)]);
+    expect(operation.noReturn).toEqual({ how: 'called', act: FAILOVER, at: timeAt(80) });
   });
   test('the point of no return is withdrawn if AWS definitely refused the call', () => {
     const refused = { step: 'promote-database', act: FAILOVER, error: 'no' } as const;
     const operation = approvedOperation([
-      timed(acting(FAILOVER, true), 80),
-      timed({ type: 'step-refused', by: 'step:promote-database', data: refused }, 81),
+      eventAt(acting(FAILOVER, true), 80),
+      eventAt({ type: 'step-refused', by: 'step:promote-database', data: refused }, 81),
     ]);
     expect(operation.noReturn).toBeUndefined();
     expect(operation.steps.get('promote-database')?.acts).toEqual([]);
   });
   test('ignores a vote for a different plan', () => {
     const other = { ...plan, maxLoss_s: 1 };
-    const operation = fold(opening(plan, facts), [vote('bo', 'approve', 20, other)]);
+    const operation = foldEvents(listRequestEvents(plan, facts), [castVote('bo', 'approve', 20, other)]);
     expect(operation.rounds[0]?.votes).toEqual([]);
   });
   test('does not count a vote that was refused', () => {
-    const operation = fold(opening(plan, facts), [vote('bo', 'approve', 20, plan, { accepted: false })]);
+    const operation = foldEvents(listRequestEvents(plan, facts), [
+      castVote('bo', 'approve', 20, plan, { accepted: false }),
+    ]);
     expect(operation.rounds[0]?.votes).toEqual([]);
   });
   test('an operation records only its first abort', () => {
-    const operation = fold(opening(plan, facts), [vote('bo', 'abort', 20, plan), vote('chen', 'abort', 21, plan)]);
+    const operation = foldEvents(listRequestEvents(plan, facts), [
+      castVote('bo', 'abort', 20, plan),
+      castVote('chen', 'abort', 21, plan),
+    ]);
     expect(operation.abort?.identity).toBe('bo');
   });
   test('a new plan takes effect only when it is approved', () => {
@@ -90,16 +107,16 @@ describe('folding ledger events into an operation', () => {
     const asked = {
       round: 2,
       planHash: 'h2',
-      deadline: later(1000),
+      deadline: timeAt(1000),
       why: 'the lag grew',
       plan: fresh,
       facts,
       nonce: 'n',
     };
-    const round2 = timed({ type: 'approval-asked', by: 'step:preflight', data: asked }, 70);
+    const round2 = eventAt({ type: 'approval-asked', by: 'step:preflight', data: asked }, 70);
     expect(approvedOperation([round2]).plan.maxLoss_s).toBe(plan.maxLoss_s);
     const decided = { round: 2, decision: 'approved', by: ['bo', 'chen'], votes: { seq: 0, mac: '' } } as const;
-    const yes = timed({ type: 'approval-decided', by: 'muster', data: decided }, 90);
+    const yes = eventAt({ type: 'approval-decided', by: 'muster', data: decided }, 90);
     expect(approvedOperation([round2, yes])).toMatchObject({ plan: { maxLoss_s: 900 }, planHash: 'h2' });
   });
 });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { EVENT_VERSION, type LedgerEvent, type NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { foldOperationIfSupported } from '../../../../core/engine/ledger/newer-version.ts';
-import { ID, opening, planned, timed } from '../../fixture.ts';
+import { buildPlanAndFacts, eventAt, listRequestEvents, OPERATION_ID } from '../../fixture.ts';
 
-const lost = planned('lost');
-const DRILL_ID = ID.replace('promote', 'drill');
+const lost = buildPlanAndFacts('lost');
+const DRILL_ID = OPERATION_ID.replace('promote', 'drill');
 
 /** An operation whose last event was written by a newer Muster. */
-function foldWith(more: readonly NewEvent[], id = ID) {
-  const all = [...opening(lost.plan, lost.facts), ...more.map((event) => timed(event, 60))];
+function foldWith(more: readonly NewEvent[], id = OPERATION_ID) {
+  const all = [...listRequestEvents(lost.plan, lost.facts), ...more.map((event) => eventAt(event, 60))];
   const events = all.map(
     ({ event, at }, index) =>
       ({ ...event, at, seq: index + 1, v: EVENT_VERSION + (index === all.length - 1 ? 1 : 0) }) as LedgerEvent,

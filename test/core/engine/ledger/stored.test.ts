@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import { parseStoredEvent } from '../../../../core/engine/ledger/stored.ts';
 import type { Note } from '../../../../core/engine/runner/notes.ts';
-import { resource, setCapacity } from '../../acts.ts';
+import { capacityAct, parseResource } from '../../acts.ts';
 
 /** What today's version makes of the data of an older event. */
 const newer = (type: string, data: object): unknown => {
@@ -11,18 +11,18 @@ const newer = (type: string, data: object): unknown => {
 };
 
 const ARN = 'arn:aws:rds:us-west-2:111122223333:cluster:shop-usw2';
-const worker = resource('eventbridge-rule nightly');
+const worker = parseResource('eventbridge-rule nightly');
 
 test.each<[string, Act]>([
-  ['set ecs web in us-west-2 to min 4, desired 6, max 24', setCapacity('ecs web', 'us-west-2', [4, 6, 24])],
-  ['set ec2 web in us-west-2 to desired 6', setCapacity('ec2 web', 'us-west-2', [undefined, 6, undefined])],
+  ['set ecs web in us-west-2 to min 4, desired 6, max 24', capacityAct('ecs web', 'us-west-2', [4, 6, 24])],
+  ['set ec2 web in us-west-2 to desired 6', capacityAct('ec2 web', 'us-west-2', [undefined, 6, undefined])],
   [
     'set ecs web in us-east-1 to min 0, desired 0, max 24, scaling suspended',
-    setCapacity('ecs web', 'us-east-1', [0, 0, 24], true),
+    capacityAct('ecs web', 'us-east-1', [0, 0, 24], true),
   ],
   [
     'set ecs web in us-west-2 to min 4, desired 6, max 24 again; it was set back (scheduled action (nightly))',
-    { ...setCapacity('ecs web', 'us-west-2', [4, 6, 24]), again: true, says: 'scheduled action (nightly)' } as Act,
+    { ...capacityAct('ecs web', 'us-west-2', [4, 6, 24]), again: true, says: 'scheduled action (nightly)' } as Act,
   ],
   [`failover of shop to ${ARN}`, { kind: 'move-writer', method: 'failover', globalCluster: 'shop', target: ARN }],
   [`detach of shop to ${ARN}`, { kind: 'move-writer', method: 'detach', globalCluster: 'shop', target: ARN }],
@@ -84,7 +84,7 @@ test.each<[string, Note]>([
 test('upgrades a version 2 change to a structured resource with before and after states', () => {
   const change = { region: 'us-east-1', before: 'no rule of Muster', after: 'a first rule answers 503' };
   expect(newer('fence-acting', { action: 'x', change: { ...change, resource: 'listener arn:l' } })).toMatchObject({
-    change: { resource: resource('listener arn:l'), region: 'us-east-1', before: 'open', after: 'closed' },
+    change: { resource: parseResource('listener arn:l'), region: 'us-east-1', before: 'open', after: 'closed' },
   });
 });
 
@@ -98,24 +98,24 @@ test('upgrades a version 2 rollback event to lists of structured resources', () 
   ];
   expect(newer('operation-undone', { done, left })).toEqual({
     done: [
-      { resource: resource('ecs web'), region: 'us-west-2', value: 'min 1, desired 1, max 2' },
-      { resource: resource('ecs web'), region: 'us-east-1', value: 'desired 0' },
+      { resource: parseResource('ecs web'), region: 'us-west-2', value: 'min 1, desired 1, max 2' },
+      { resource: parseResource('ecs web'), region: 'us-east-1', value: 'desired 0' },
     ],
     left: [
       {
-        resource: resource('test-record x.example.com'),
+        resource: parseResource('test-record x.example.com'),
         region: 'us-west-2',
         value: 'absent',
         why: { code: 'silent', says: 'no answer in 41.2 s' },
       },
       {
-        resource: resource('global-cluster shop'),
+        resource: parseResource('global-cluster shop'),
         region: 'us-west-2',
         value: 'writer arn:a',
         why: { code: 'AccessDenied', says: 'AccessDenied: no (really)' },
       },
-      { resource: resource('ecs web'), region: 'us-west-2', why: { code: 'in-use', operation: 'promote-shop-1' } },
-      { resource: resource('ecs web'), region: 'us-east-1', why: { code: 'silent', says: 'no answer' } },
+      { resource: parseResource('ecs web'), region: 'us-west-2', why: { code: 'in-use', operation: 'promote-shop-1' } },
+      { resource: parseResource('ecs web'), region: 'us-east-1', why: { code: 'silent', says: 'no answer' } },
     ],
   });
 });

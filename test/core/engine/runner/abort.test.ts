@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import { type EventData, type NewEvent, toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { countNoReturnEntries, foldAbort, usesAbortStream } from '../../../../core/engine/runner/abort.ts';
-import { DETACH, END, FAILOVER } from '../../acts.ts';
-import { chain, ID, later, timed } from '../../fixture.ts';
+import { DETACH, END_OPERATION, FAILOVER } from '../../acts.ts';
+import { chainEvents, eventAt, OPERATION_ID, timeAt } from '../../fixture.ts';
 
 const step = 'promote-database';
 const pass = (act: Act, how: EventData['no-return']['how'] = 'called'): NewEvent => ({
@@ -18,7 +18,8 @@ const abortBy = (identity: string): NewEvent => ({
   data: { identity, slackUser: `U0${identity}`, reason: 'wrong one', click: `click of ${identity}` },
 });
 /** One event a second, from second 0. */
-const createStream = (events: readonly NewEvent[]) => toEvents(chain(`abort#us-west-2#${ID}`, events.map(timed)));
+const createStream = (events: readonly NewEvent[]) =>
+  toEvents(chainEvents(`abort#us-west-2#${OPERATION_ID}`, events.map(eventAt)));
 const foldAll = (...events: readonly NewEvent[]) => foldAbort(createStream(events));
 const SEEN: Act = { kind: 'writer-seen', region: 'us-west-2' };
 
@@ -27,8 +28,8 @@ test('an abort is the only vote that is written to the abort stream', () => {
 });
 
 test('the first abort wins over all later aborts and points of no return', () => {
-  expect(foldAll(abortBy('bo'), pass(FAILOVER), abortBy('chen'), pass(END, 'ended'))).toEqual({
-    abort: { identity: 'bo', slackUser: 'U0bo', reason: 'wrong one', clickId: 'click of bo', at: later(0) },
+  expect(foldAll(abortBy('bo'), pass(FAILOVER), abortBy('chen'), pass(END_OPERATION, 'ended'))).toEqual({
+    abort: { identity: 'bo', slackUser: 'U0bo', reason: 'wrong one', clickId: 'click of bo', at: timeAt(0) },
     standingNoReturns: [],
     lastCalledAt: undefined,
     isOperationEnding: false,
@@ -38,8 +39,8 @@ test('the first abort wins over all later aborts and points of no return', () =>
 test.each([
   ['a call', [pass(FAILOVER)], false],
   ['a writer that was seen at its target', [pass(SEEN, 'seen')], false],
-  ['the end', [pass(END, 'ended')], false],
-  ['the end, which cannot be withdrawn', [pass(END, 'ended'), withdraw(END)], false],
+  ['the end', [pass(END_OPERATION, 'ended')], false],
+  ['the end, which cannot be withdrawn', [pass(END_OPERATION, 'ended'), withdraw(END_OPERATION)], false],
   ['a withdrawn call', [pass(FAILOVER), withdraw(FAILOVER)], true],
   ['two tries of a withdrawn call', [pass(FAILOVER), pass(FAILOVER), withdraw(FAILOVER)], true],
   ['one of two calls was withdrawn', [pass(FAILOVER), pass(DETACH), withdraw(FAILOVER)], false],
@@ -53,19 +54,19 @@ test('an abort after an irreversible call stays rejected when that call is withd
 });
 
 test('each point of no return is recorded once, with the time of its first attempt', () => {
-  expect(foldAll(pass(FAILOVER), pass(FAILOVER), pass(SEEN, 'seen'), pass(END, 'ended'))).toEqual({
+  expect(foldAll(pass(FAILOVER), pass(FAILOVER), pass(SEEN, 'seen'), pass(END_OPERATION, 'ended'))).toEqual({
     standingNoReturns: [
-      { how: 'called', act: FAILOVER, at: later(0) },
-      { how: 'seen', act: SEEN, at: later(2) },
+      { how: 'called', act: FAILOVER, at: timeAt(0) },
+      { how: 'seen', act: SEEN, at: timeAt(2) },
     ],
-    lastCalledAt: later(0),
+    lastCalledAt: timeAt(0),
     isOperationEnding: true,
     abort: undefined,
   });
 });
 
 test('the time of the latest irreversible call is kept after the call is withdrawn', () => {
-  expect(foldAll(pass(FAILOVER), pass(DETACH), withdraw(DETACH)).lastCalledAt).toBe(later(1));
+  expect(foldAll(pass(FAILOVER), pass(DETACH), withdraw(DETACH)).lastCalledAt).toBe(timeAt(1));
 });
 
 test.each([

@@ -3,24 +3,24 @@ import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { listHolds } from '../../../../core/engine/runner/holds.ts';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
-import { approvedOperation, HOME, later, planned, STANDBY, timed } from '../../fixture.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, HOME, STANDBY, timeAt } from '../../fixture.ts';
 import type { Timed } from '../rounds-fixture.ts';
 
 type HeldStep = Partial<Parameters<typeof listHolds>[1] & { readonly id: StepId }>;
 
 const STEP = 'scale-out';
-const NOW_MS = Date.parse(later(1_000));
+const NOW_MS = Date.parse(timeAt(1_000));
 
 const start = (step: StepId): Timed =>
-  timed({ type: 'step-started', by: 'muster', data: { step, region: STANDBY } }, 300);
+  eventAt({ type: 'step-started', by: 'muster', data: { step, region: STANDBY } }, 300);
 const pause = (flags: Partial<EventData['step-paused']> = {}): Timed =>
-  timed(
-    { type: 'step-paused', by: 'muster', data: { step: STEP, why: '', deadline: later(9_000), nonce: 'n', ...flags } },
+  eventAt(
+    { type: 'step-paused', by: 'muster', data: { step: STEP, why: '', deadline: timeAt(9_000), nonce: 'n', ...flags } },
     995,
   );
 const retry = (at_s: number): Timed =>
-  timed({ type: 'step-resumed', by: 'bo', data: { step: STEP, choice: 'retry', by: 'bo' } }, at_s);
+  eventAt({ type: 'step-resumed', by: 'bo', data: { step: STEP, choice: 'retry', by: 'bo' } }, at_s);
 
 function findHold(
   move: Operation,
@@ -31,14 +31,14 @@ function findHold(
 }
 
 test('a step says why it waits after an interruption', () => {
-  const move = approvedOperation([ended('preflight', 100)]);
+  const move = approvedOperation([stepDone('preflight', 100)]);
   expect(findHold(move)).toEqual({ do: 'wait', says: expect.stringContaining('stood still') });
 });
 
 describe('a region is lost', () => {
-  const loseRegion = (region: string, events: readonly Timed[], from = planned('healthy')): Operation => ({
+  const loseRegion = (region: string, events: readonly Timed[], from = buildPlanAndFacts('healthy')): Operation => ({
     ...approvedOperation([start(STEP), ...events], from),
-    lostRegion: { region, since: later(950) },
+    lostRegion: { region, since: timeAt(950) },
   });
 
   test.each([
@@ -57,14 +57,14 @@ describe('a region is lost', () => {
   });
 
   test('a forced move keeps trying its target', () => {
-    expect(findHold(loseRegion(STANDBY, [], planned('lost')))).toBeUndefined();
+    expect(findHold(loseRegion(STANDBY, [], buildPlanAndFacts('lost')))).toBeUndefined();
   });
 });
 
 describe('the writer is back in the old region', () => {
   const observeWriter = (events: readonly Timed[], writer = HOME, at_s = 400): Operation => ({
-    ...approvedOperation([ended('promote-database', 200), ...events]),
-    database: { writer, movement: 'settled', at: later(at_s) } as Operation['database'],
+    ...approvedOperation([stepDone('promote-database', 200), ...events]),
+    database: { writer, movement: 'settled', at: timeAt(at_s) } as Operation['database'],
   });
 
   test('a step pauses, so that no users are sent to a read-only database', () => {
@@ -76,7 +76,7 @@ describe('the writer is back in the old region', () => {
     expect(findHold(observeWriter([], STANDBY))).toBeUndefined();
   });
 
-  const verified = ended('verify', 250);
+  const verified = stepDone('verify', 250);
   test.each<[string, readonly Timed[], HeldStep, string | undefined]>([
     ['a step that needs no approval runs', [], { runsWithoutApproval: true }, undefined],
     ['verify begins, because it checks the writer itself', [], { id: 'verify' }, undefined],

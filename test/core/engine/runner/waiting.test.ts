@@ -10,10 +10,10 @@ import {
   getStepInterval_s,
   scaleWaitByOpenSteps_s,
 } from '../../../../core/engine/runner/waiting.ts';
-import { approvedOperation, fold, later, opening, planned, timed } from '../../fixture.ts';
-import { plannedHome } from '../../way-home.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, foldEvents, listRequestEvents, timeAt } from '../../fixture.ts';
+import { buildFailbackPlanAndFacts } from '../../way-home.ts';
 
-const ms = (seconds: number): number => Date.parse(later(seconds));
+const ms = (seconds: number): number => Date.parse(timeAt(seconds));
 const HOUR_S = 3_600;
 
 test('a waiting step polls often at first, then backs off to at most 20 s', () => {
@@ -63,12 +63,12 @@ describe('the minimum interval between step invocations', () => {
 });
 
 test('with more than two open steps, each is invoked less often to save execution history', () => {
-  const { plan, facts } = planned();
+  const { plan, facts } = buildPlanAndFacts();
   const begun = (...steps: readonly ('fence' | 'scale-out' | 'verify' | 'switch-traffic')[]) =>
-    fold([
-      ...opening(plan, facts),
+    foldEvents([
+      ...listRequestEvents(plan, facts),
       ...steps.map((step) =>
-        timed({ type: 'step-started', by: `step:${step}`, data: { step, region: 'us-west-2' } }, 70),
+        eventAt({ type: 'step-started', by: `step:${step}`, data: { step, region: 'us-west-2' } }, 70),
       ),
     ]);
   const two = begun('fence', 'scale-out');
@@ -79,23 +79,23 @@ test('with more than two open steps, each is invoked less often to save executio
 
 describe('the age and retry count that pace an operation', () => {
   const resumed = (step: 'verify' | 'scale-out', seconds: number) =>
-    timed(
+    eventAt(
       { type: 'step-resumed', by: 'chen', data: { step, choice: 'retry', by: 'chen' } } satisfies NewEvent,
       seconds,
     );
 
   test('an operation’s age counts from its first approval, or from the request until then', () => {
-    const { plan, facts } = planned();
-    expect(getAgeAndRetries(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
+    const { plan, facts } = buildPlanAndFacts();
+    expect(getAgeAndRetries(foldEvents(listRequestEvents(plan, facts)), ms(105)).age_s).toBe(100);
     expect(getAgeAndRetries(approvedOperation(), ms(160)).age_s).toBe(100);
   });
 
   test('another approval or a Retry does not reset an operation’s age', () => {
-    const { plan, facts } = planned();
-    const ask = { round: 2, planHash: 'x', deadline: later(9_000), why: 'stuck', plan, facts, nonce: 'n' };
+    const { plan, facts } = buildPlanAndFacts();
+    const ask = { round: 2, planHash: 'x', deadline: timeAt(9_000), why: 'stuck', plan, facts, nonce: 'n' };
     const again = approvedOperation([
-      timed({ type: 'approval-asked', by: 'muster', data: ask }, 5_000),
-      timed(
+      eventAt({ type: 'approval-asked', by: 'muster', data: ask }, 5_000),
+      eventAt(
         {
           type: 'approval-decided',
           by: 'muster',
@@ -109,17 +109,17 @@ describe('the age and retry count that pace an operation', () => {
   });
 
   test('a failback’s final approval resets its age for one hour', () => {
-    const { plan, facts } = plannedHome();
-    const ask = { round: 2, planHash: 'x', deadline: later(99_999), why: 'home is ready', plan, facts, nonce: 'n' };
+    const { plan, facts } = buildFailbackPlanAndFacts();
+    const ask = { round: 2, planHash: 'x', deadline: timeAt(99_999), why: 'home is ready', plan, facts, nonce: 'n' };
     const ready = 20 * HOUR_S;
     const asked = [
-      timed({ type: 'step-started', by: 'x', data: { step: 'preflight', region: 'us-east-1' } }, ready),
-      timed({ type: 'approval-asked', by: 'step:preflight', data: ask }, ready + 1),
+      eventAt({ type: 'step-started', by: 'x', data: { step: 'preflight', region: 'us-east-1' } }, ready),
+      eventAt({ type: 'approval-asked', by: 'step:preflight', data: ask }, ready + 1),
     ];
     const said = { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } } as const;
     const from = { plan, facts };
     const again = approvedOperation(
-      [...asked, timed({ type: 'approval-decided', by: 'muster', data: said }, ready + 600)],
+      [...asked, eventAt({ type: 'approval-decided', by: 'muster', data: said }, ready + 600)],
       from,
     );
     expect(getAgeAndRetries(approvedOperation(asked, from), ms(ready + 60)).age_s).toBe(ready);
@@ -140,7 +140,7 @@ test('a new approval resets a step’s polling backoff', () => {
 
 test('only a lone step runs every two minutes, and only during the first day', () => {
   const starts = (['scale-out', 'fence'] as const).map((step) =>
-    timed({ type: 'step-started', by: 'x', data: { step, region: 'us-west-2' } }, 100),
+    eventAt({ type: 'step-started', by: 'x', data: { step, region: 'us-west-2' } }, 100),
   );
   const lone = approvedOperation(starts.slice(0, 1));
   expect(getStepInterval_s(lone, ms(9 * HOUR_S))).toBe(120);

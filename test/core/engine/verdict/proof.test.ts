@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { requireServingStandby } from '../../../../core/engine/verdict/proof.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 
 test.each([
   ['observe', 'practise a real move once you have set mode: move, because'],
@@ -9,7 +9,7 @@ test.each([
 ] as const)('the advice for a closed standby can be followed in the mode %s', (mode, advice) => {
   const health = { state: 'closed', detail: 'HTTP 403', parts: [] } as const;
   const reasons = requireServingStandby(
-    { ...shop(), mode },
+    { ...getShop(), mode },
     health,
     { throughSeq: 0, failures: [] },
     '2026-11-20T03:00:00Z',

@@ -6,12 +6,12 @@ import { judgeReadiness, type VerdictRecords } from '../../../../core/engine/ver
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { NO_RESOLVER_CODE } from '../../../../core/plan/health/count-checks.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
-import { later } from '../../fixture.ts';
-import { config, over } from '../../messages-world.ts';
-import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../../placements.ts';
+import { timeAt } from '../../fixture.ts';
+import { endedPromote, TEAM_CONFIG } from '../../messages-world.ts';
+import { buildCountedPlacement, buildPlacement, HOME, STANDBY, withRegion } from '../../placements.ts';
 
-const app = config.applications['shop'] as ApplicationConfig;
-const now = later(0);
+const app = TEAM_CONFIG.applications['shop'] as ApplicationConfig;
+const now = timeAt(0);
 const readiness = { passed: ['ttl'], findings: [], told: [] } as const;
 const watch = (placement: Placement, passedWhilePassive = [STANDBY]) => ({
   watched: { placement, lostSince: {}, passedWhilePassive },
@@ -28,20 +28,20 @@ const judge = (records: Partial<VerdictRecords>, change: Partial<ApplicationConf
         findings: NO_FINDINGS,
         readiness,
         readinessCheckedAt: now,
-        ...watch(placementOf()),
+        ...watch(buildPlacement()),
         ...records,
       }),
     },
   );
 const reported = { findings: { ...NO_FINDINGS, isStandbyFailing: true } };
 const lagging = { findings: { ...NO_FINDINGS, laggingReplicas: [{ what: 'database', says: 'behind', fix: 'wait' }] } };
-const failing = placementOf({ standby: 'failing' });
+const failing = buildPlacement({ standby: 'failing' });
 const empty = withRegion(failing, STANDBY, { services: { web: { ...known({ desired: 0, running: 0 }), at: now } } });
 const refuse = (region: string, code: string) =>
-  watch(withRegion(placementOf(), region, { services: { web: { ...unknown(code, code), at: now } } }));
-const discarded = withRegion(placementOf(), STANDBY, { frontDoor: { ...unknown('home answered'), at: now } });
+  watch(withRegion(buildPlacement(), region, { services: { web: { ...unknown(code, code), at: now } } }));
+const discarded = withRegion(buildPlacement(), STANDBY, { frontDoor: { ...unknown('home answered'), at: now } });
 const firstMiss = { watched: { ...watch(failing).watched, isFirstStandbyMiss: true as const } };
-const proofOf = (age_days: number) => ({ kind: 'drill', at: later(-age_days * 86_400) });
+const proofOf = (age_days: number) => ({ kind: 'drill', at: timeAt(-age_days * 86_400) });
 const drilled = (results: Partial<DrillResults> = { lastServed: proofOf(1), lastStarted: proofOf(1) }) => ({
   readiness: { ...readiness, drills: { throughSeq: 1, failures: [], ...results } },
 });
@@ -52,7 +52,7 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   ['a sound application', 'ready', {}],
   ['a failing ECS in the standby', 'unknown', refuse(STANDBY, 'silent')],
   ['a throttled ECS in the standby', 'ready', refuse(STANDBY, 'throttled')],
-  ['a standby database that does not follow', 'unknown', watch(placementOf({ hasNoFollower: true }))],
+  ['a standby database that does not follow', 'unknown', watch(buildPlacement({ hasNoFollower: true }))],
   ['a warning', 'ready', find('warn', 'ttl')],
   ['a failure of arming', 'ready', find('fail', 'armed x')],
   ['a failed check', 'not-ready', find('fail', 'key')],
@@ -60,12 +60,12 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   [
     'the same of a lost home',
     'ready',
-    { ...find('unknown', `silent rds@${HOME}`), ...watch(placementOf({ home: 'lost' })) },
+    { ...find('unknown', `silent rds@${HOME}`), ...watch(buildPlacement({ home: 'lost' })) },
   ],
   [
     'a silent standby API beside a lost home',
     'unknown',
-    { ...find('unknown', `silent rds@${STANDBY}`), ...watch(placementOf({ home: 'lost' })) },
+    { ...find('unknown', `silent rds@${STANDBY}`), ...watch(buildPlacement({ home: 'lost' })) },
   ],
   ['hourly checks that have never run', 'unknown', { readiness: { ...readiness, passed: [] } }],
   ['a watch that has recorded nothing', 'unknown', { watched: undefined }],
@@ -78,20 +78,24 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   ['an unreadable drill', 'unknown', drilled({ unreadDrill: 'drill-shop-1' })],
   ['the first missed probe', 'ready', firstMiss],
   ['the same after a reported failure', 'not-ready', { ...firstMiss, ...reported }],
-  ['hourly checks that have stopped', 'unknown', { readinessCheckedAt: later(-3 * 3600) }],
-  ['a watch that has stopped', 'unknown', watch(placementOf({ seconds: -3600 }))],
+  ['hourly checks that have stopped', 'unknown', { readinessCheckedAt: timeAt(-3 * 3600) }],
+  ['a watch that has stopped', 'unknown', watch(buildPlacement({ seconds: -3600 }))],
   ['a lagging replica', 'not-ready', lagging],
-  ['the same beside a lost home', 'ready', { ...lagging, ...watch(placementOf({ home: 'lost' })) }],
+  ['the same beside a lost home', 'ready', { ...lagging, ...watch(buildPlacement({ home: 'lost' })) }],
   ['one failed request', 'unknown', watch(failing)],
   ['a reported failure', 'not-ready', { ...watch(failing), ...reported }],
   ['one lucky request after it', 'not-ready', { ...reported }],
-  ['ten good requests after it', 'not-ready', { ...watch(countedPlacement(10, 10)), ...reported }],
-  ['a page that has never passed', 'unknown', watch(countedPlacement(10, 0), [])],
-  ['a page that fails with the writer', 'unknown', watch(placementOf({ home: 'database-down', standby: 'failing' }))],
+  ['ten good requests after it', 'not-ready', { ...watch(buildCountedPlacement(10, 10)), ...reported }],
+  ['a page that has never passed', 'unknown', watch(buildCountedPlacement(10, 0), [])],
+  [
+    'a page that fails with the writer',
+    'unknown',
+    watch(buildPlacement({ home: 'database-down', standby: 'failing' })),
+  ],
   [
     'origins that only a CDN reaches',
     'unknown',
-    watch(placementOf({ home: 'silent', standby: 'silent', users: 'ok' }), []),
+    watch(buildPlacement({ home: 'silent', standby: 'silent', users: 'ok' }), []),
   ],
   [
     'silent resolvers',
@@ -102,7 +106,7 @@ test.each<[string, string, Partial<VerdictRecords>]>([
   ['a missing service', 'not-ready', refuse(STANDBY, 'ServiceNotFoundException')],
   ['a denied region', 'unknown', refuse(HOME, 'AccessDeniedException')],
   ['a failed self-test', 'not-ready', { selfTest: { at: now, outcome: 'failed', why: 'fence' } }],
-  ['an overdue self-test', 'unknown', { selfTest: { at: later(-27 * 3600), outcome: 'succeeded', why: '' } }],
+  ['an overdue self-test', 'unknown', { selfTest: { at: timeAt(-27 * 3600), outcome: 'succeeded', why: '' } }],
 ])('%s gives the readiness verdict %s', (_, answer, records) => {
   expect(judge(records).answer).toBe(answer);
 });
@@ -119,17 +123,19 @@ test('a readiness check that the configuration rules out is listed as not checke
 });
 
 test('readiness is `unknown` when the ledger is unreachable, but `ready` when there is no ledger', () => {
-  expect(judgeReadiness(app, { now, records: undefined, readiness, placement: placementOf() })).toMatchObject({
+  expect(judgeReadiness(app, { now, records: undefined, readiness, placement: buildPlacement() })).toMatchObject({
     answer: 'ready',
     notChecked: expect.arrayContaining(['the daily self-test']),
   });
-  expect(judgeReadiness(app, { now, placement: placementOf(), records: unknown('no answer') }).answer).toBe('unknown');
+  expect(judgeReadiness(app, { now, placement: buildPlacement(), records: unknown('no answer') }).answer).toBe(
+    'unknown',
+  );
 });
 
 test.each(['', HOME, STANDBY])(
   'a finding’s id decides whether a lost home excuses it, and not its text "%s"',
   (what) => {
-    const lost = watch(placementOf({ home: 'lost' }));
+    const lost = watch(buildPlacement({ home: 'lost' }));
     const answers = [HOME, STANDBY].map(
       (region) => judge({ ...find('unknown', `silent rds@${region}`, what), ...lost }).answer,
     );
@@ -146,7 +152,7 @@ test.each([
 });
 
 test('a passing health endpoint proves nothing of a standby without a task', () => {
-  const placement = withRegion(placementOf(), STANDBY, { services: empty.regions[STANDBY]?.services ?? {} });
+  const placement = withRegion(buildPlacement(), STANDBY, { services: empty.regions[STANDBY]?.services ?? {} });
   expect(judge(watch(placement), cold).answer).toBe('unknown');
 });
 
@@ -179,9 +185,9 @@ test('a failure from before a move is unknown until the next check', () => {
     findings: NO_FINDINGS,
     ...find('fail', 'key'),
     readinessCheckedAt: now,
-    ...watch(placementOf()),
+    ...watch(buildPlacement()),
   });
-  expect(judgeReadiness(app, { now, records, operations: [over().operation()] }).reasons).toMatchObject([
+  expect(judgeReadiness(app, { now, records, operations: [endedPromote().operation()] }).reasons).toMatchObject([
     { verdict: 'unknown', what: 'before the last move, key' },
   ]);
 });

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { updateRoutingHistory } from '../../../../core/engine/watch/placement-history.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
-import { HOME, later, STANDBY } from '../../fixture.ts';
+import { HOME, STANDBY, timeAt } from '../../fixture.ts';
 
 function observe(at_s: number, result: 'silent' | 'ok', leadsTo: string | null = STANDBY): Placement {
-  const at = later(at_s);
+  const at = timeAt(at_s);
   return {
     at,
     dns: { ...(leadsTo === null ? unknown('') : known([leadsTo])), at },

@@ -17,18 +17,18 @@ import {
 } from '../../../../core/features/armed/decide.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { ANNOUNCED, APP, PLANNED, silentCheck } from '../../../lambdas/features/armed/fixture.ts';
-import { fold, HOME, later, vote } from '../../fixture.ts';
+import { castVote, foldEvents, HOME, timeAt } from '../../fixture.ts';
 
 const checksAgo = (...ago_s: readonly number[]) => ago_s.map((seconds) => silentCheck(-seconds));
 const ROW = checksAgo(40, 30, 20, 10, 0);
 const FACTS: ArmedFacts = {
   app: APP,
-  now: later(0),
+  now: timeAt(0),
   placements: ROW,
   operations: [],
   locks: [],
   readiness: { passed: ['ttl'], findings: [], told: [] },
-  readinessCheckedAt: later(-7_199),
+  readinessCheckedAt: timeAt(-7_199),
 };
 function decide(change: Partial<ArmedFacts>, planFacts: object = {}): string {
   const decision = decideArmedPromote(
@@ -67,7 +67,7 @@ test.each([
 ] as const)(
   'automatic failover decides `%s` for a `%s` finding from second %i, with home lost at second -100',
   (expected, verdict, since_s) => {
-    const findings = [{ checks: [], verdict, id: 'x', what: '', fix: '', since: later(since_s) }];
+    const findings = [{ checks: [], verdict, id: 'x', what: '', fix: '', since: timeAt(since_s) }];
     const placements = ROW.map((check) => (check === ROW.at(-1) ? check : { ...check, lostSince: {} }));
     expect(decide({ placements, readiness: { ...FACTS.readiness, findings } })).toBe(expected);
   },
@@ -113,9 +113,9 @@ test.each<[string, object, boolean]>([
 });
 
 test('the veto window applies only to round one, and an `approve` vote is not an automatic vote', () => {
-  const operation = fold(ANNOUNCED, [vote(MUSTER_IDENTITY, 'approve', 70, PLANNED.plan)]);
+  const operation = foldEvents(ANNOUNCED, [castVote(MUSTER_IDENTITY, 'approve', 70, PLANNED.plan)]);
   const [round] = operation.rounds;
   if (round === undefined) throw new Error('Muster has asked');
-  expect([1, 2].map((nth) => getVetoWindowEnd(operation, { ...round, round: nth }))).toEqual([later(70), undefined]);
+  expect([1, 2].map((nth) => getVetoWindowEnd(operation, { ...round, round: nth }))).toEqual([timeAt(70), undefined]);
   expect(findArmedVote(operation, round)).toBeUndefined();
 });

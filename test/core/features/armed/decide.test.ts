@@ -22,12 +22,23 @@ import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { checkRecordSetsOfArmedApp } from '../../../../core/traffic/record/checks.ts';
 import { findDuePage } from '../../../../lambdas/engine/page.ts';
 import { FAILOVER } from '../../acts.ts';
-import { config, fold, HOME, later, opening, planned, STANDBY, shop, timed, vote } from '../../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  eventAt,
+  foldEvents,
+  getShop,
+  HOME,
+  listRequestEvents,
+  STANDBY,
+  timeAt,
+} from '../../fixture.ts';
 import { withRegion } from '../../placements.ts';
 
-type Change = NonNullable<Parameters<typeof config>[0]>;
+type Change = NonNullable<Parameters<typeof buildTestConfig>[0]>;
 const armedConfig = (change: Change = () => undefined) =>
-  config((raw) => {
+  buildTestConfig((raw) => {
     const app = raw.applications.shop;
     Object.assign(app, {
       armed: {},
@@ -36,13 +47,13 @@ const armedConfig = (change: Change = () => undefined) =>
     change(raw);
   });
 const CONFIG = armedConfig();
-const APP = shop(CONFIG);
+const APP = getShop(CONFIG);
 const TERMS = createTerms(CONFIG, 'promote', 'shop');
-const since = { outage: later(-9), homeLost: later(-9) };
-const PLANNED = planned('lost', { terms: TERMS, topology: { since } });
+const since = { outage: timeAt(-9), homeLost: timeAt(-9) };
+const PLANNED = buildPlanAndFacts('lost', { terms: TERMS, topology: { since } });
 
 function check(at_s: number, home: 'silent' | 'ok' = 'silent', change: Partial<Placement> = {}): RecordedPlacement {
-  const at = later(at_s);
+  const at = timeAt(at_s);
   const region = (result: 'silent' | 'ok') => ({
     frontDoor: { ...known({ result, detail: '' }), at },
     services: { web: { ...(result === 'ok' ? known({ desired: 1, running: 1 }) : unknown('', 'silent')), at } },
@@ -50,42 +61,45 @@ function check(at_s: number, home: 'silent' | 'ok' = 'silent', change: Partial<P
   });
   const regions = { [HOME]: region(home), [STANDBY]: region('ok') };
   const placement = { at, dns: { ...known([STANDBY]), at }, users: { ...unknown(''), at }, regions, ...change };
-  return { placement, lostSince: home === 'silent' ? { [HOME]: later(-100) } : {}, routedWhileUp: [HOME] };
+  return { placement, lostSince: home === 'silent' ? { [HOME]: timeAt(-100) } : {}, routedWhileUp: [HOME] };
 }
-const leadingTo = (...regions: string[]) => ({ dns: { ...known(regions), at: later(0) } });
+const leadingTo = (...regions: string[]) => ({ dns: { ...known(regions), at: timeAt(0) } });
 const row = (now_s: number, newest = check(now_s - 3)) => [
   ...[45, 34, 24, 13].map((ago) => check(now_s - ago)),
   newest,
 ];
 const factsAt = (now_s: number, change: Partial<ArmedFacts> = {}): ArmedFacts => ({
   app: APP,
-  now: later(now_s),
+  now: timeAt(now_s),
   placements: row(now_s),
   operations: [],
   locks: [],
   readiness: { passed: ['ttl'], findings: [], told: [] },
-  readinessCheckedAt: later(-3_000),
+  readinessCheckedAt: timeAt(-3_000),
   ...change,
 });
 const summarize = (decision: { does: string; why?: string }): string => decision.why ?? decision.does;
 
-const ANNOUNCED = timed({ type: 'armed-announced', by: 'muster', data: { via: 'page', at: later(7) } }, 7);
+const ANNOUNCED = eventAt({ type: 'armed-announced', by: 'muster', data: { via: 'page', at: timeAt(7) } }, 7);
 const requestBy = (requester: string, from = PLANNED, terms = TERMS) =>
-  opening(from.plan, from.facts, requester, terms);
+  listRequestEvents(from.plan, from.facts, requester, terms);
 const ended = (requester: string, outcome: 'declined' | 'aborted' | 'expired' | 'failed', at_s: number): Operation =>
-  fold([...requestBy(requester), timed({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, at_s)]);
+  foldEvents([
+    ...requestBy(requester),
+    eventAt({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, at_s),
+  ]);
 const abortedBy = (identity: string): Operation => ({
   ...ended(MUSTER_IDENTITY, 'aborted', -10),
-  abort: { identity, slackUser: identity, reason: '', at: later(-11), clickId: '' },
+  abort: { identity, slackUser: identity, reason: '', at: timeAt(-11), clickId: '' },
 });
 const FAILED = ended(MUSTER_IDENTITY, 'failed', -10);
-const FAILED_EARLIER = { ...FAILED, request: { ...FAILED.request, draftedAt: later(-900) } };
-const MOVED_EARLIER: Operation = { ...FAILED_EARLIER, noReturn: { how: 'called', act: FAILOVER, at: later(-800) } };
-const LOCK = { seq: 1, by: 'ana', at: later(-500), reason: 'a migration' };
+const FAILED_EARLIER = { ...FAILED, request: { ...FAILED.request, draftedAt: timeAt(-900) } };
+const MOVED_EARLIER: Operation = { ...FAILED_EARLIER, noReturn: { how: 'called', act: FAILOVER, at: timeAt(-800) } };
+const LOCK = { seq: 1, by: 'ana', at: timeAt(-500), reason: 'a migration' };
 const finding = (verdict: 'fail' | 'warn' | 'unknown', since_s = 0) => ({
   readiness: {
     passed: ['ttl' as const],
-    findings: [{ checks: [], verdict, id: 'x', what: '', fix: '', since: later(since_s) }],
+    findings: [{ checks: [], verdict, id: 'x', what: '', fix: '', since: timeAt(since_s) }],
     told: [],
   },
 });
@@ -122,11 +136,11 @@ describe('the automatic failover decision', () => {
       'resolvers never pointed home',
       { placements: row(0, { ...check(-3), routedWhileUp: [STANDBY] }) },
     ],
-    ['busy', 'an operation runs', { operations: [fold(requestBy('ana'))] }],
+    ['busy', 'an operation runs', { operations: [foldEvents(requestBy('ana'))] }],
     ['locked', 'a person has locked it', { locks: [LOCK] }],
     ['not-ready', 'readiness never ran', { readinessCheckedAt: undefined }],
     ['not-ready', 'readiness has not seen this application', { readiness: { passed: [], findings: [], told: [] } }],
-    ['not-ready', 'readiness is two hours old', { readinessCheckedAt: later(-7_200) }],
+    ['not-ready', 'readiness is two hours old', { readinessCheckedAt: timeAt(-7_200) }],
     ['not-ready', 'a check had no answer before the outage', finding('unknown', -500)],
     ['move', 'a check has had no answer since the outage began', finding('unknown', -50)],
     ['not-ready', 'readiness failed', finding('fail')],
@@ -138,7 +152,7 @@ describe('the automatic failover decision', () => {
     ['used', 'a person aborted its request', { operations: [abortedBy('ana')] }],
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
     ['needs-people', 'people aborted in this outage', { operations: [ended('ana', 'aborted', -10)] }],
-    ['needs-people', 'it is not armed', { app: shop() }],
+    ['needs-people', 'it is not armed', { app: getShop() }],
   ])('automatic failover decides `%s` when %s', (expected, _, change) => {
     expect(summarize(decideArmedPromote(factsAt(0, change), PLANNED))).toBe(expected);
   });
@@ -146,7 +160,7 @@ describe('the automatic failover decision', () => {
   const replicaApp = { ...APP, database: { ...APP.database, kind: 'rds-replica' } } as typeof APP;
   test.each<[string, Partial<ArmedFacts>]>([
     ['has not sent all users', {}],
-    ['has not sent all users', { operations: [fold(requestBy('ana'))] }],
+    ['has not sent all users', { operations: [foldEvents(requestBy('ana'))] }],
     ['has locked it', { locks: [LOCK] }],
     ['readiness check of the standby failed', finding('fail')],
     ['in the last 24 hours', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
@@ -165,7 +179,7 @@ describe('the automatic failover decision', () => {
   test('automatic failover may be requested again 24 hours after an expired request', () => {
     const facts = factsAt(86_405, {
       operations: [ended(MUSTER_IDENTITY, 'expired', 10)],
-      readinessCheckedAt: later(86_000),
+      readinessCheckedAt: timeAt(86_000),
     });
     expect(decideArmedPromote(facts, PLANNED).does).toBe('move');
   });
@@ -187,12 +201,15 @@ describe('the automatic failover decision', () => {
   });
 
   test('automatic failover reports unknown data loss if the standby received writes after home stopped answering', () => {
-    const writing = planned('lost', { terms: TERMS, topology: { since: { ...since, homeLost: later(-100) } } });
+    const writing = buildPlanAndFacts('lost', {
+      terms: TERMS,
+      topology: { since: { ...since, homeLost: timeAt(-100) } },
+    });
     expect(summarize(decideArmedPromote(factsAt(0), writing))).toBe('loss-unknown');
   });
 
   test('automatic failover never detaches a cluster or promotes a replica, but works without a database', () => {
-    const detach = planned('lost', { terms: TERMS, topology: { since }, choice: 'detach' });
+    const detach = buildPlanAndFacts('lost', { terms: TERMS, topology: { since }, choice: 'detach' });
     expect(summarize(decideArmedPromote(factsAt(0), detach))).toBe('needs-people');
     // The kind answers, whatever the method is called.
     const replica = {
@@ -202,7 +219,8 @@ describe('the automatic failover decision', () => {
     expect(summarize(decideArmedPromote(factsAt(0), { ...PLANNED, plan: replica }))).toBe('needs-people');
     const app = { ...APP, database: { kind: 'none' as const } };
     expect(
-      decideArmedPromote(factsAt(0, { app }), planned('lost', { app, topology: { database: undefined } })).does,
+      decideArmedPromote(factsAt(0, { app }), buildPlanAndFacts('lost', { app, topology: { database: undefined } }))
+        .does,
     ).toBe('move');
   });
 });
@@ -212,7 +230,7 @@ describe('the veto window of an automatic failover (second 7 to second 70)', () 
     const window = findOpenVetoWindow(operation);
     return window === undefined ? 'closed' : summarize(decideVetoWindow(operation, window, facts, poll));
   };
-  const open = fold([...requestBy(MUSTER_IDENTITY), ANNOUNCED]);
+  const open = foldEvents([...requestBy(MUSTER_IDENTITY), ANNOUNCED]);
 
   test.each<[string, string, ArmedFacts]>([
     ['wait', 'before its end', factsAt(69)],
@@ -221,12 +239,14 @@ describe('the veto window of an automatic failover (second 7 to second 70)', () 
     [
       'stop',
       'if it has answered once',
-      factsAt(70, { placements: row(70, { ...check(67), lostSince: { [HOME]: later(46) } }).with(1, check(36, 'ok')) }),
+      factsAt(70, {
+        placements: row(70, { ...check(67), lostSince: { [HOME]: timeAt(46) } }).with(1, check(36, 'ok')),
+      }),
     ],
     [
       'home-answers',
       'after a gap of the watch, in which home gave no answer',
-      factsAt(70, { placements: row(-100, { ...check(67), lostSince: { [HOME]: later(67) } }) }),
+      factsAt(70, { placements: row(-100, { ...check(67), lostSince: { [HOME]: timeAt(67) } }) }),
     ],
     [
       'home-answers',
@@ -245,40 +265,47 @@ describe('the veto window of an automatic failover (second 7 to second 70)', () 
   test('automatic failover does not proceed if home answers or an approver vetoes or extends it', () => {
     expect(judge(open, factsAt(30), { hasHomeAnswered: true })).toBe('stop');
     expect(judge(open, factsAt(70), { isVetoed: true })).toBe('needs-people');
-    const extended = fold([...requestBy(MUSTER_IDENTITY), ANNOUNCED], [vote('bo', 'extend', 20, PLANNED.plan)]);
+    const extended = foldEvents(
+      [...requestBy(MUSTER_IDENTITY), ANNOUNCED],
+      [castVote('bo', 'extend', 20, PLANNED.plan)],
+    );
     expect(judge(extended, factsAt(70))).toBe('needs-people');
   });
 
   test('the veto window starts only when the failover is announced', () => {
-    expect([60, 70].map((at_s) => judge(fold(requestBy(MUSTER_IDENTITY)), factsAt(at_s)))).toEqual([
+    expect([60, 70].map((at_s) => judge(foldEvents(requestBy(MUSTER_IDENTITY)), factsAt(at_s)))).toEqual([
       'wait',
       'not-announced',
     ]);
-    const late = timed({ type: 'armed-announced', by: 'muster', data: { via: 'slack', at: later(40) } }, 42);
-    expect([99, 100].map((at_s) => judge(fold([...requestBy(MUSTER_IDENTITY), late]), factsAt(at_s)))).toEqual([
+    const late = eventAt({ type: 'armed-announced', by: 'muster', data: { via: 'slack', at: timeAt(40) } }, 42);
+    expect([99, 100].map((at_s) => judge(foldEvents([...requestBy(MUSTER_IDENTITY), late]), factsAt(at_s)))).toEqual([
       'wait',
       'move',
     ]);
   });
 
   test('the automatic failover announcement gives the exact time and has no Extend button', () => {
-    const message = renderRootMessage(open, CONFIG, later(8));
+    const message = renderRootMessage(open, CONFIG, timeAt(8));
     expect(message.text).toContain('Muster moves shop to us-west-2 at 23:15:10 UTC. Press Decline to prevent it.');
     expect(JSON.stringify(message.blocks)).not.toContain('"extend"');
   });
 
   test('a blocked automatic failover shows the reason and pages the approvers again', () => {
-    const paged = timed({ type: 'approval-paged', by: 'x', data: { round: 1, stage: 1, stages: 3, why: '' } }, 6);
+    const paged = eventAt({ type: 'approval-paged', by: 'x', data: { round: 1, stage: 1, stages: 3, why: '' } }, 6);
     const events = [...requestBy(MUSTER_IDENTITY), paged, ANNOUNCED];
-    const held = fold(events, [
-      vote(MUSTER_IDENTITY, 'armed', 30, PLANNED.plan, { accepted: false, reason: 'it is locked' }),
+    const held = foldEvents(events, [
+      castVote(MUSTER_IDENTITY, 'armed', 30, PLANNED.plan, { accepted: false, reason: 'it is locked' }),
     ]);
     expect(judge(held, factsAt(70))).toBe('closed');
-    expect(renderRootMessage(held, CONFIG, later(31)).text).toContain(
+    expect(renderRootMessage(held, CONFIG, timeAt(31)).text).toContain(
       'Muster does not move it by itself: it is locked.',
     );
-    const due = (operation: Operation) => findDuePage(operation, TERMS.rule, Date.parse(later(31)))?.stage;
-    expect([due(fold(requestBy(MUSTER_IDENTITY))), due(fold(events)), due(held)]).toEqual([1, undefined, 2]);
+    const due = (operation: Operation) => findDuePage(operation, TERMS.rule, Date.parse(timeAt(31)))?.stage;
+    expect([due(foldEvents(requestBy(MUSTER_IDENTITY))), due(foldEvents(events)), due(held)]).toEqual([
+      1,
+      undefined,
+      2,
+    ]);
   });
 });
 
@@ -289,52 +316,52 @@ describe('approval verification for an automatic failover', () => {
     data: { round, decision: 'approved', by: [MUSTER_IDENTITY], votes: { seq: 0, mac: '' } },
   });
   const passes = (events: ReturnType<typeof requestBy>, votes: ReturnType<typeof requestBy>, round = 1): boolean =>
-    hasQuorum(CONFIG, fold([...events, timed(decided(round), 200)], votes));
+    hasQuorum(CONFIG, foldEvents([...events, eventAt(decided(round), 200)], votes));
   const announced = [...requestBy(MUSTER_IDENTITY), ANNOUNCED];
-  const armedVote = vote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan);
-  const detach = planned('lost', { terms: TERMS, choice: 'detach' });
+  const armedVote = castVote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan);
+  const detach = buildPlanAndFacts('lost', { terms: TERMS, choice: 'detach' });
 
   test('accepts Muster’s automatic vote after the announced veto window ends', () => {
     expect(passes(announced, [armedVote])).toBe(true);
   });
 
   test.each([
-    ['before the end of the window', announced, vote(MUSTER_IDENTITY, 'armed', 69, PLANNED.plan)],
+    ['before the end of the window', announced, castVote(MUSTER_IDENTITY, 'armed', 69, PLANNED.plan)],
     ['without an announcement', requestBy(MUSTER_IDENTITY), armedVote],
     ['on a person’s request', [...requestBy('dee'), ANNOUNCED], armedVote],
     [
       'of an application that is not armed',
-      [...requestBy(MUSTER_IDENTITY, PLANNED, { ...TERMS, app: shop() }), ANNOUNCED],
+      [...requestBy(MUSTER_IDENTITY, PLANNED, { ...TERMS, app: getShop() }), ANNOUNCED],
       armedVote,
     ],
-    ['for another plan', announced, vote(MUSTER_IDENTITY, 'armed', 70, detach.plan)],
+    ['for another plan', announced, castVote(MUSTER_IDENTITY, 'armed', 70, detach.plan)],
     [
       'for a detach',
       [...requestBy(MUSTER_IDENTITY, detach), ANNOUNCED],
-      vote(MUSTER_IDENTITY, 'armed', 70, detach.plan),
+      castVote(MUSTER_IDENTITY, 'armed', 70, detach.plan),
     ],
-    ['in a person’s name', announced, vote('dee', 'armed', 70, PLANNED.plan)],
+    ['in a person’s name', announced, castVote('dee', 'armed', 70, PLANNED.plan)],
   ])('rejects an automatic vote %s', (_, events, cast) => {
     expect(passes(events, [cast])).toBe(false);
   });
 
   test('rejects an automatic vote in a second approval round', () => {
-    const { planHash } = fold(announced);
-    const data = { round: 2, planHash, deadline: later(900), why: 'again', nonce: 'n' };
-    const again = timed({ type: 'approval-asked', by: 'step:preflight', data }, 80);
-    expect(passes([...announced, again], [vote(MUSTER_IDENTITY, 'armed', 190, PLANNED.plan, { round: 2 })], 2)).toBe(
-      false,
-    );
+    const { planHash } = foldEvents(announced);
+    const data = { round: 2, planHash, deadline: timeAt(900), why: 'again', nonce: 'n' };
+    const again = eventAt({ type: 'approval-asked', by: 'step:preflight', data }, 80);
+    expect(
+      passes([...announced, again], [castVote(MUSTER_IDENTITY, 'armed', 190, PLANNED.plan, { round: 2 })], 2),
+    ).toBe(false);
   });
 
   test('an automatic failover needs two human approvals to start before the veto window ends', () => {
     const states = [['ana'], ['ana', 'bo']].map((people) => {
-      const operation = fold(
+      const operation = foldEvents(
         announced,
-        people.map((id) => vote(id, 'approve', 20, PLANNED.plan)),
+        people.map((id) => castVote(id, 'approve', 20, PLANNED.plan)),
       );
       return operation.rounds.map(
-        (round) => evaluateQuorum(createVotingContext(CONFIG, operation), round, later(21)).state,
+        (round) => evaluateQuorum(createVotingContext(CONFIG, operation), round, timeAt(21)).state,
       );
     });
     expect(states).toEqual([['pending'], ['approved']]);
@@ -355,7 +382,7 @@ describe('the setting `armed`', () => {
     [/armed\.maxLoss_s/, inShop({ armed: { maxLoss_s: 3_601 } })],
     [/armed.*configure paging/s, (raw) => delete raw['paging']],
     [/armed.*watch: false/s, inShop({ watch: false })],
-    [/armed.*homeCheckId/s, inShop({ traffic: shop().traffic })],
+    [/armed.*homeCheckId/s, inShop({ traffic: getShop().traffic })],
     [/armed.*first wave of the group all/s, (raw) => Object.assign(raw, { groups: { all: [['blog'], ['shop']] } })],
   ])('rejects an invalid `armed` configuration with the error %s', (message, change) => {
     expect(() => armedConfig(change)).toThrow(message);

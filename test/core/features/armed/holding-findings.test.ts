@@ -5,14 +5,14 @@ import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
 import { explainStandingHold } from '../../../../core/features/armed/decide.ts';
 import { findDisarmingFinding } from '../../../../core/features/armed/holding-findings.ts';
 import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
-import { HOME, later, STANDBY, shop } from '../../fixture.ts';
+import { getShop, HOME, STANDBY, timeAt } from '../../fixture.ts';
 
-const APP = { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } };
+const APP = { ...getShop(), armed: { veto_s: 60, maxLoss_s: 300 } };
 const toOutcome = (verdict: 'fail' | 'unknown', id: string): CheckOutcome => ({ verdict, id, what: id, fix: '' });
 const SILENT_HOME = toOutcome('unknown', `silent ecs@${HOME}`);
 const checkInTurn = (...outcomes: CheckOutcome[]) =>
   outcomes.reduce(
-    (state, one) => applyCheckResults(state, new Map([['deployments', [one]]]), later(0), later(0)),
+    (state, one) => applyCheckResults(state, new Map([['deployments', [one]]]), timeAt(0), timeAt(0)),
     EMPTY_READINESS,
   ).findings;
 
@@ -34,8 +34,8 @@ test.each([
   ['fail', `archived-digest in ${STANDBY} has no node`, true],
 ] as const)('the finding %s "%s" turns the automatic failover off: %s', (verdict, id, isOff) => {
   const findings = checkInTurn(toOutcome(verdict, id));
-  expect(findDisarmingFinding(APP, findings, later(60)) !== undefined).toBe(isOff);
-  expect(findDisarmingFinding(shop(), findings)).toBeUndefined();
+  expect(findDisarmingFinding(APP, findings, timeAt(60)) !== undefined).toBe(isOff);
+  expect(findDisarmingFinding(getShop(), findings)).toBeUndefined();
 });
 
 test.each([toOutcome('fail', 'absent web'), toOutcome('unknown', `denied ecs:DescribeServices@${STANDBY}`)])(
@@ -47,8 +47,8 @@ test.each([toOutcome('fail', 'absent web'), toOutcome('unknown', `denied ecs:Des
 );
 
 test('readiness that is two hours old is shown as a hold', () => {
-  expect(explainStandingHold(APP, [], { checkedAt: later(0), now: later(7_199) })).toBeUndefined();
-  expect(explainStandingHold(APP, [], { checkedAt: later(0), now: later(7_200) })).toMatch(/not checked/);
+  expect(explainStandingHold(APP, [], { checkedAt: timeAt(0), now: timeAt(7_199) })).toBeUndefined();
+  expect(explainStandingHold(APP, [], { checkedAt: timeAt(0), now: timeAt(7_200) })).toMatch(/not checked/);
 });
 
 test.each([
@@ -64,7 +64,7 @@ test.each([
   const unread = [toOutcome('unknown', `silent ec2@${STANDBY}`)];
   const findHold = (...ids: ReadinessCheckId[]) => {
     const results = new Map(ids.map((id) => [id, unread]));
-    return findDisarmingFinding(APP, applyCheckResults(EMPTY_READINESS, results, later(0), later(0)).findings);
+    return findDisarmingFinding(APP, applyCheckResults(EMPTY_READINESS, results, timeAt(0), timeAt(0)).findings);
   };
 
   expect(findHold(check)).toBeUndefined();

@@ -2,17 +2,19 @@ import { expect, test } from 'vitest';
 import type { TrafficObserved } from '../../../../core/aws/topology.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { findHomeDatabaseRisk } from '../../../../core/features/deploy-check/home-database.ts';
-import { database, members, service, shop, topology } from '../../fixture.ts';
+import { buildTopology, getShop, listMembers, observedDatabase, observedService } from '../../fixture.ts';
 
 const silent = unknown('no answer');
 const sendTo = (answer: TrafficObserved['answer']) => known({ answer, addresses: [] });
-const parted = known(database({ members: members('standby').filter(({ isWriter }) => isWriter) }));
+const parted = known(observedDatabase({ members: listMembers('standby').filter(({ isWriter }) => isWriter) }));
 const follow = (synchronization: string) =>
-  known(database({ members: members('standby').map((member) => ({ ...member, synchronization })) }));
-const deleted = known(database({ members: [], standbyCluster: unknown('not found', 'DBClusterNotFoundFault') }));
-const started = [known(service({ desired: 20 }))];
+  known(observedDatabase({ members: listMembers('standby').map((member) => ({ ...member, synchronization })) }));
+const deleted = known(
+  observedDatabase({ members: [], standbyCluster: unknown('not found', 'DBClusterNotFoundFault') }),
+);
+const started = [known(observedService({ desired: 20 }))];
 
-test.each<[string, Parameters<typeof topology>[1], string | undefined]>([
+test.each<[string, Parameters<typeof buildTopology>[1], string | undefined]>([
   ['the writer at home, and users in the standby', { traffic: sendTo('standby') }, undefined],
   ['no database', { database: undefined, traffic: sendTo('standby') }, undefined],
   ['a home that follows', { database: follow('connected'), traffic: sendTo('standby') }, undefined],
@@ -27,14 +29,14 @@ test.each<[string, Parameters<typeof topology>[1], string | undefined]>([
   ['no RDS, and started services', { database: silent, standbyServices: started }, 'unobserved'],
   ['no RDS, and no DNS', { database: silent, traffic: silent }, 'unobserved'],
 ])('the risk of a deployment to home with %s', (_, change, risk) => {
-  expect(findHomeDatabaseRisk(shop(), topology('healthy', change))).toBe(risk);
+  expect(findHomeDatabaseRisk(getShop(), buildTopology('healthy', change))).toBe(risk);
 });
 
 test.each([
-  [known(database()), undefined],
+  [known(observedDatabase()), undefined],
   [silent, undefined],
   [parted, 'old-database'],
 ])('users in both regions suggest no move if both serve (%#)', (observed, risk) => {
-  const both = topology('healthy', { database: observed, traffic: sendTo('mixed'), standbyServices: started });
-  expect(findHomeDatabaseRisk({ ...shop(), serves: 'both' }, both)).toBe(risk);
+  const both = buildTopology('healthy', { database: observed, traffic: sendTo('mixed'), standbyServices: started });
+  expect(findHomeDatabaseRisk({ ...getShop(), serves: 'both' }, both)).toBe(risk);
 });

@@ -10,10 +10,10 @@ import {
 } from '../../../../core/features/findings/findings-message.ts';
 import { filterOpenFindings, foldFindings } from '../../../../core/features/findings/fold.ts';
 import { complaintsOfBlocks, complaintsOfView } from '../../../../simulator/slack/blocks.ts';
-import { chain } from '../../fixture.ts';
-import { config, ID, over, underWay } from '../../messages-world.ts';
+import { chainEvents } from '../../fixture.ts';
+import { endedPromote, OPERATION_ID, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
-const about = (finding: string) => ({ finding, operation: ID });
+const about = (finding: string) => ({ finding, operation: OPERATION_ID });
 const opened = (finding: string, what = 'the alarm came late'): NewEvent => ({
   type: 'finding-opened',
   by: 'muster',
@@ -31,7 +31,7 @@ const closed = (finding: string, how = 'it rings earlier'): NewEvent => ({
 });
 const fold = (...events: readonly NewEvent[]) =>
   foldFindings(
-    chain(
+    chainEvents(
       'drill#us-west-2#shop',
       events.map((event, n) => ({ event, at: `2026-12-1${n}T10:00:00Z` })),
     ).map(({ event }) => event),
@@ -42,7 +42,7 @@ describe('the findings in the ledger', () => {
     expect(fold(opened('a'), opened('b'), taken('a', 'ana'), taken('a'), closed('a'))).toEqual([
       {
         id: 'a',
-        operation: ID,
+        operation: OPERATION_ID,
         what: 'the alarm came late',
         openedAt: '2026-12-10T10:00:00Z',
         owner: 'bo',
@@ -68,19 +68,21 @@ describe('findings of a live drill', () => {
     ...operation,
     plan: { ...operation.plan, drill: { isLive: true }, forced: false },
   });
-  const shop = config.applications['shop'];
+  const shop = TEAM_CONFIG.applications['shop'];
   if (shop === undefined) throw new Error('no shop');
   const app = { ...shop, targets: { rto_minutes: 5, rpo_s: 30 } };
-  const ended = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag' });
+  const ended = endedPromote({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag' });
 
   test('a live drill that misses its recovery target produces a finding with a stable id', () => {
     const shown = deriveDrillFindings(drill(ended.operation()), app);
-    expect(shown).toEqual([{ finding: `${ID}-1`, operation: ID, what: expect.stringMatching(/6 min 12 s.*5 min/) }]);
+    expect(shown).toEqual([
+      { finding: `${OPERATION_ID}-1`, operation: OPERATION_ID, what: expect.stringMatching(/6 min 12 s.*5 min/) },
+    ]);
     expect(deriveDrillFindings(drill(ended.operation()), app)).toEqual(shown);
   });
 
   test('a skipped step in a live drill produces a finding', () => {
-    const skipped = underWay()
+    const skipped = runningPromote()
       .done('promote-database', 'Bo Larsen: it is there', 'skipped')
       .op('operation-ended', { outcome: 'failed', why: '' });
     expect(deriveDrillFindings(drill(skipped.operation()), shop).map(({ what }) => what)).toEqual([
@@ -89,18 +91,18 @@ describe('findings of a live drill', () => {
   });
 
   test('an unfinished drill and a real failover produce no drill findings', () => {
-    expect(deriveDrillFindings(drill(underWay().operation()), app)).toEqual([]);
+    expect(deriveDrillFindings(drill(runningPromote().operation()), app)).toEqual([]);
     expect(deriveDrillFindings(ended.operation(), app)).toEqual([]);
   });
 });
 
 describe('findings in Slack', () => {
   const LONG = `${'&<>`*_~ 🚨 <!channel> '.repeat(60)}end`;
-  const operation = over().operation();
+  const operation = endedPromote().operation();
   const many = fold(...Array.from({ length: 45 }, (_, n) => opened(`f${n}`, LONG)), closed('f1', LONG));
 
   test('a message with fifty long findings fits Slack’s limits and counts the omitted ones', () => {
-    const message = renderFindingsMessage(operation, many, config);
+    const message = renderFindingsMessage(operation, many, TEAM_CONFIG);
     expect(complaintsOfBlocks(message.blocks, 'message', '')).toEqual([]);
     expect(message.text).toContain('44');
     expect(JSON.stringify(message.blocks)).toContain('and 24 more');
@@ -109,7 +111,13 @@ describe('findings in Slack', () => {
 
   test('each button of a finding opens a dialog within Slack’s limits', () => {
     for (const action of FINDING_ACTIONS) {
-      const view = renderFindingModal(action, operation, action === 'add' ? undefined : many[0], config, '2026-12-18');
+      const view = renderFindingModal(
+        action,
+        operation,
+        action === 'add' ? undefined : many[0],
+        TEAM_CONFIG,
+        '2026-12-18',
+      );
       expect(complaintsOfView(view, 'modal'), action).toEqual([]);
       expect([parseFindingAction(view.callback_id), parseFindingAction(`modal:${view.callback_id}`)]).toEqual([
         action,

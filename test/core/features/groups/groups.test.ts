@@ -14,9 +14,17 @@ import { needsOwnMessage } from '../../../../core/slack/messages/own-message.ts'
 import { decideWave, isServedOnlyFrom, listUnverifiedApplications } from '../../../../core/steps/preflight/waves.ts';
 import { dialogFaults, messageFaults } from '../../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import type { Message, View } from '../../../../simulator/slack/model.ts';
-import { shop } from '../../fixture.ts';
-import { asked, choicesOf, config, NONCE, over, type Streams, underWay } from '../../messages-world.ts';
-import { HOME, placementOf, STANDBY } from '../../placements.ts';
+import { getShop } from '../../fixture.ts';
+import {
+  choicesOf,
+  endedPromote,
+  NONCE,
+  type OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+} from '../../messages-world.ts';
+import { buildPlacement, HOME, STANDBY } from '../../placements.ts';
 
 const createGroup = (...waves: readonly (readonly string[])[]): GroupRequest => ({
   id: 'promote-all-20261120-2314-7f3a',
@@ -25,26 +33,26 @@ const createGroup = (...waves: readonly (readonly string[])[]): GroupRequest => 
   leftOut: [{ application: 'desk', wave: 1, why: 'It needs a detach.' }],
 });
 
-function toMember(streams: Streams, application: string, group: GroupRequest): Operation {
+function toMember(streams: OperationStreams, application: string, group: GroupRequest): Operation {
   const operation = streams.operation();
   const plan = { ...operation.plan, application };
   const rounds = operation.rounds.map((round) => ({ ...round, plan }));
   return { ...operation, id: application, application, plan, rounds, request: { ...operation.request, group } };
 }
 
-const pause = (streams: Streams, step: 'scale-out' | 'preflight', isOfWave?: true): Streams =>
+const pause = (streams: OperationStreams, step: 'scale-out' | 'preflight', isOfWave?: true): OperationStreams =>
   streams.op('step-paused', { step, why: 'no', deadline: '2027', nonce: NONCE, ...(isOfWave && { isOfWave }) });
 
 describe('thirty applications with the longest names', () => {
   const names = Array.from({ length: 30 }, (_, nth) => `application-with-a-long-name-${nth}`);
   const group = createGroup(names.slice(0, 5), names.slice(5));
   const members = names.map((name, nth) =>
-    toMember(asked({ lag: nth === 7 ? 'no answer' : { lag_ms: nth * 10_000, age_s: 60 } }), name, group),
+    toMember(requestedPromote({ lag: nth === 7 ? 'no answer' : { lag_ms: nth * 10_000, age_s: 60 } }), name, group),
   );
-  const { now } = asked();
+  const { now } = requestedPromote();
 
   test('a group request lists the three worst data losses, with an unknown loss first', () => {
-    const message = renderGroupMessage({ group, members, config, now });
+    const message = renderGroupMessage({ group, members, config: TEAM_CONFIG, now });
     expect(messageFaults({ ...message, files: [] } as unknown as Message)).toEqual([]);
     expect(message.text).toMatch(/30 applications to us-west-2 in 2 waves.*1 left out.*Worst loss: data loss UNKNOWN/s);
     expect(message.text.match(/name-\d+/g)).toEqual(['name-7', 'name-29', 'name-28']);
@@ -53,7 +61,7 @@ describe('thirty applications with the longest names', () => {
   test('a group request that names recovered members fits the screen', () => {
     const users = [{ at: now, canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME }] as const;
     const some = members.map((member, nth) => (nth < 10 ? { ...member, users } : member));
-    const message = renderGroupMessage({ group, members: some, config, now });
+    const message = renderGroupMessage({ group, members: some, config: TEAM_CONFIG, now });
     expect(messageFaults({ ...message, files: [] } as unknown as Message)).toEqual([]);
     expect(JSON.stringify(message.blocks)).toContain(`*Serving users again:* ${names[0]} and 9 more.`);
   });
@@ -66,13 +74,13 @@ describe('thirty applications with the longest names', () => {
       rounds: member.rounds.map((round) => ({ ...round, facts: { ...round.facts, data } })),
     });
     const some = members.slice(8).map((member, nth) => (nth === 0 || nth === 20 ? withStore(member) : member));
-    const { text } = renderGroupMessage({ group, members: some, config, now });
+    const { text } = renderGroupMessage({ group, members: some, config: TEAM_CONFIG, now });
     expect(text).toMatch(/Worst loss: at most [^.]* lost, 2 stores not measured/);
     expect(text).toMatch(/name-28: at most [^.•]* lost, 1 store not measured/);
   });
 
   test('the group dialog lists every application, including an excluded one', () => {
-    const content = renderGroupModal({ group, members, locksByMember: [], fingerprint: NONCE }, config, '');
+    const content = renderGroupModal({ group, members, locksByMember: [], fingerprint: NONCE }, TEAM_CONFIG, '');
     expect(dialogFaults({ type: 'modal', content, draft: {}, errors: {} } as unknown as View)).toEqual([]);
     const text = JSON.stringify(content);
     expect(new Set(text.match(/name-\d+/g)).size).toBe(30);
@@ -81,7 +89,7 @@ describe('thirty applications with the longest names', () => {
 });
 
 test('a group excludes an application whose plan detaches a cluster or advises against moving', () => {
-  const [{ plan, facts } = asked().operation()] = choicesOf();
+  const [{ plan, facts } = requestedPromote().operation()] = choicesOf();
   const detach = { ...plan, database: { ...plan.database, method: 'detach' } } as Plan;
   expect(findLeftOutReason({ plan, facts })).toBeUndefined();
   expect(findLeftOutReason({ plan: detach, facts })).toMatch(/stays writable.*`\/dr promote shop`/);
@@ -89,7 +97,7 @@ test('a group excludes an application whose plan detaches a cluster or advises a
 });
 
 test('a group includes a read replica and warns about two writers and a slow failback', () => {
-  const [{ plan, facts } = asked().operation()] = choicesOf();
+  const [{ plan, facts } = requestedPromote().operation()] = choicesOf();
   const replica = { ...plan, database: { ...plan.database, kind: 'rds-replica', method: 'detach' } } as Plan;
   expect(findLeftOutReason({ plan: replica, facts })).toBeUndefined();
   expect(formatGroupSummary(createGroup(['shop']), [{ plan: replica, facts, warnings: [] }]).at(-1)).toMatch(
@@ -99,38 +107,43 @@ test('a group includes a read replica and warns about two writers and a slow fai
 
 describe('waves of a group failover', () => {
   const group = createGroup(['identity', 'mail'], ['shop']);
-  const decide = (earlier: Streams, waited_s = 60, own = asked().approve()) =>
+  const decide = (earlier: OperationStreams, waited_s = 60, own = requestedPromote().approve()) =>
     decideWave(
       toMember(own, 'shop', group),
-      [toMember(earlier, 'identity', group), toMember(over(), 'mail', group)],
-      Date.parse(over().now) + waited_s * 1000,
+      [toMember(earlier, 'identity', group), toMember(endedPromote(), 'mail', group)],
+      Date.parse(endedPromote().now) + waited_s * 1000,
     ).do;
-  const ended = (outcome: 'failed' | 'succeeded') => underWay().op('operation-ended', { outcome, why: '' });
+  const ended = (outcome: 'failed' | 'succeeded') => runningPromote().op('operation-ended', { outcome, why: '' });
 
   test('a wave starts only after every earlier application is verified to serve users', () => {
-    expect(decide(over())).toBe('release');
-    expect(decide(underWay())).toBe('wait');
+    expect(decide(endedPromote())).toBe('release');
+    expect(decide(runningPromote())).toBe('wait');
     expect(decide(ended('succeeded'))).toBe('pause');
   });
 
   test('a wave pauses if an earlier move fails, pauses or takes over ten minutes', () => {
     expect(decide(ended('failed'))).toBe('pause');
-    expect(decide(pause(underWay(), 'scale-out'))).toBe('pause');
-    expect(decide(underWay(), 590)).toBe('wait');
-    expect(decide(underWay(), 601)).toBe('pause');
+    expect(decide(pause(runningPromote(), 'scale-out'))).toBe('pause');
+    expect(decide(runningPromote(), 590)).toBe('wait');
+    expect(decide(runningPromote(), 601)).toBe('pause');
   });
 
   test('a wave checks an earlier application directly only if that move ended unverified', () => {
-    const own = toMember(asked().approve(), 'shop', group);
-    const listEarlier = (identity: Streams) => [toMember(identity, 'identity', group), toMember(over(), 'mail', group)];
-    expect(listUnverifiedApplications(own, listEarlier(pause(underWay(), 'scale-out')))).toEqual([]);
+    const own = toMember(requestedPromote().approve(), 'shop', group);
+    const listEarlier = (identity: OperationStreams) => [
+      toMember(identity, 'identity', group),
+      toMember(endedPromote(), 'mail', group),
+    ];
+    expect(listUnverifiedApplications(own, listEarlier(pause(runningPromote(), 'scale-out')))).toEqual([]);
     expect(listUnverifiedApplications(own, listEarlier(ended('failed')))).toEqual(['identity']);
-    expect(decideWave(own, listEarlier(ended('failed')), Date.parse(over().now), ['identity']).do).toBe('release');
+    expect(decideWave(own, listEarlier(ended('failed')), Date.parse(endedPromote().now), ['identity']).do).toBe(
+      'release',
+    );
   });
 
   test('an application counts as moved only when all traffic and the database writer have moved', () => {
     const isMoved = (dns: string[], region: string) => {
-      const placement = placementOf({ dns });
+      const placement = buildPlacement({ dns });
       const writer = { known: true, value: { region, takesRemoteWrites: true }, at: placement.at } as const;
       return isServedOnlyFrom({ ...placement, writer }, STANDBY);
     };
@@ -142,22 +155,22 @@ describe('waves of a group failover', () => {
   });
 
   test('a paused wave explains what the earlier move is waiting for', () => {
-    const explain = (earlier: Streams) =>
+    const explain = (earlier: OperationStreams) =>
       decideWave(
-        toMember(asked().approve(), 'shop', group),
-        [toMember(over(), 'mail', group), toMember(earlier, 'identity', group)],
-        Date.parse(over().now) + 601_000,
+        toMember(requestedPromote().approve(), 'shop', group),
+        [toMember(endedPromote(), 'mail', group), toMember(earlier, 'identity', group)],
+        Date.parse(endedPromote().now) + 601_000,
       );
     const why = 'An earlier wave does not serve users in us-west-2 yet: identity';
-    expect(explain(underWay())).toEqual({ do: 'pause', why });
-    expect(explain(underWay().op('step-looked', { step: 'promote-database', says: 'it fails over' }))).toEqual({
+    expect(explain(runningPromote())).toEqual({ do: 'pause', why });
+    expect(explain(runningPromote().op('step-looked', { step: 'promote-database', says: 'it fails over' }))).toEqual({
       do: 'pause',
       why: `${why}. The move of identity says: "it fails over"`,
     });
   });
 
   test('a paused wave waits ten more minutes after Retry', () => {
-    const retried = pause(asked().approve(), 'preflight', true)
+    const retried = pause(requestedPromote().approve(), 'preflight', true)
       .pass(600)
       .op('step-resumed', { step: 'preflight', choice: 'retry', by: 'bo' });
     expect(decide(ended('failed'), 700, retried)).toBe('wait');
@@ -167,10 +180,16 @@ describe('waves of a group failover', () => {
 
 test('a group member gets its own message only if it needs a separate decision', () => {
   const group = createGroup(['shop']);
-  const needs = (streams: Streams) => needsOwnMessage(toMember(streams, 'shop', group));
-  expect([asked(), underWay(), over(), pause(asked().approve(), 'preflight', true)].some(needs)).toBe(false);
-  expect([asked().approve().ask('the writer moved'), pause(underWay(), 'scale-out')].every(needs)).toBe(true);
-  const single = asked().operation();
+  const needs = (streams: OperationStreams) => needsOwnMessage(toMember(streams, 'shop', group));
+  expect(
+    [requestedPromote(), runningPromote(), endedPromote(), pause(requestedPromote().approve(), 'preflight', true)].some(
+      needs,
+    ),
+  ).toBe(false);
+  expect(
+    [requestedPromote().approve().ask('the writer moved'), pause(runningPromote(), 'scale-out')].every(needs),
+  ).toBe(true);
+  const single = requestedPromote().operation();
   expect(isGroupRound(single, single.rounds[0])).toBe(false);
 });
 
@@ -196,7 +215,7 @@ describe('group names in commands', () => {
   });
 
   test('finds a group by its name or by its request id', () => {
-    const find = (word: string) => findGroupName({ ...config, groups }, word);
+    const find = (word: string) => findGroupName({ ...TEAM_CONFIG, groups }, word);
     expect(['all', 'promote-all-20261120-2314-7f3a'].map(find)).toEqual(['all', 'all']);
     expect(['shop', 'promote-shop-20261120-2314-7f3a', ''].map(find)).toEqual([undefined, undefined, undefined]);
   });
@@ -204,20 +223,28 @@ describe('group names in commands', () => {
 
 test('a group’s summary counts a member as moved if it failed after its writer and users had moved', () => {
   const group = { ...createGroup(['shop']), leftOut: [] };
-  const renderFailed = (streams: Streams) => {
+  const renderFailed = (streams: OperationStreams) => {
     const members = [toMember(streams.op('operation-ended', { outcome: 'failed', why: '' }), 'shop', group)];
-    return renderGroupMessage({ group, members, config, now: streams.now }).text;
+    return renderGroupMessage({ group, members, config: TEAM_CONFIG, now: streams.now }).text;
   };
-  const moved = underWay().done('promote-database', 'moved').start('switch-traffic').done('switch-traffic', 'moved');
+  const moved = runningPromote()
+    .done('promote-database', 'moved')
+    .start('switch-traffic')
+    .done('switch-traffic', 'moved');
   expect(renderFailed(moved)).toMatch(/^MOVED WITH FAILURES.*1 of 1 application moved.*FAILED: 1/s);
-  expect(renderFailed(underWay())).toMatch(/^FAILED.*0 of 1 application moved/s);
+  expect(renderFailed(runningPromote())).toMatch(/^FAILED.*0 of 1 application moved/s);
 });
 
 test('a group’s summary does not count an application already in the standby as left behind', () => {
   const inStandby = { application: 'blog', wave: 1, why: '', isInStandby: true } as const;
   const renderEnd = (leftOut: GroupRequest['leftOut']): string => {
     const group = { ...createGroup(['shop']), leftOut };
-    return renderGroupMessage({ group, members: [toMember(over(), 'shop', group)], config, now: over().now }).text;
+    return renderGroupMessage({
+      group,
+      members: [toMember(endedPromote(), 'shop', group)],
+      config: TEAM_CONFIG,
+      now: endedPromote().now,
+    }).text;
   };
   expect(renderEnd([inStandby])).toMatch(/^DONE.*1 of 1 application moved.*Already in us-west-2: 1 \(blog\)/s);
   expect(renderEnd([inStandby, ...createGroup().leftOut])).toMatch(/^PARTLY MOVED.*1 of 2.*Left out: 1 \(desk\)/s);
@@ -225,8 +252,8 @@ test('a group’s summary does not count an application already in the standby a
 
 test('a group’s final message shows the longest downtime and the largest data loss', () => {
   const group = { ...createGroup(['shop', 'blog']), leftOut: [] };
-  const members = [toMember(over({}, { rpo_s: 54 }), 'shop', group), toMember(over(), 'blog', group)];
-  const { text } = renderGroupMessage({ group, members, config, now: over().now });
+  const members = [toMember(endedPromote({}, { rpo_s: 54 }), 'shop', group), toMember(endedPromote(), 'blog', group)];
+  const { text } = renderGroupMessage({ group, members, config: TEAM_CONFIG, now: endedPromote().now });
   expect(text).toMatch(/Longest downtime: at least 6 min 12 s \(shop\)/);
   expect(text).toContain('Most writes lost: at most 54 s (shop); not known for blog.');
   expect(text.match(/do not use us-east-1, and do not apply/gi)).toHaveLength(1);
@@ -235,16 +262,21 @@ test('a group’s final message shows the longest downtime and the largest data 
 describe('notifications for a group of 100 applications', () => {
   const names = Array.from({ length: 100 }, (_, nth) => `app-${nth}`);
   const group = createGroup(names.slice(0, 99), names.slice(99));
-  const listNotices = (streams: Streams, count: number, notifiedKeys: readonly string[] = []) => {
+  const listNotices = (streams: OperationStreams, count: number, notifiedKeys: readonly string[] = []) => {
     const members = names
       .slice(0, count)
       .map((name) => ({ operation: toMember(streams, name, group), op: streams.events() }));
-    return listGroupNotices(group, members, notifiedKeys, config);
+    return listGroupNotices(group, members, notifiedKeys, TEAM_CONFIG);
   };
 
   test('new database endpoints are announced with one mention per wave', () => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
-    const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
+    const streams = runningPromote().op('step-done', {
+      step: 'promote-database',
+      outcome: 'done',
+      detail: 'moved',
+      data,
+    });
     const first = listNotices(streams, 2);
     expect(first[0]?.lines[1]).toMatch(/^• \*Give app-1 its new database address.*west\.example\.com/);
     const notifiedKeys = first.flatMap(({ keys }) => keys);
@@ -262,20 +294,20 @@ describe('four teams of three approvers', () => {
   const toPerson = (id: string) => ({ name: id, slack: [`U${id}`], approver: true });
   const people = names.flatMap(listIds).map((id) => [id, toPerson(id)] as const);
   const teamsConfig = {
-    ...config,
+    ...TEAM_CONFIG,
     people: Object.fromEntries(people),
-    applications: Object.fromEntries(names.map((name) => [name, { ...shop(), approvers: listIds(name) }])),
+    applications: Object.fromEntries(names.map((name) => [name, { ...getShop(), approvers: listIds(name) }])),
   };
-  const listMembers = (streams: Streams, count: number): Operation[] =>
+  const listMembers = (streams: OperationStreams, count: number): Operation[] =>
     names.slice(0, count).map((name) => {
       const member = toMember(streams, name, group);
       return { ...member, request: { ...member.request, terms: createTerms(teamsConfig, 'promote', name) } };
     });
   const toView = (count: number) => ({
     group,
-    members: listMembers(asked(), count),
+    members: listMembers(requestedPromote(), count),
     config: teamsConfig,
-    now: asked().now,
+    now: requestedPromote().now,
   });
   const listMentions = (notices: readonly { readonly lines: readonly string[] }[]) =>
     notices.map(({ lines }) => lines[0]?.match(/(?<=<@U)\w+/g));
@@ -295,7 +327,12 @@ describe('four teams of three approvers', () => {
 
   test('each team is notified of its own new database endpoint', () => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
-    const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
+    const streams = runningPromote().op('step-done', {
+      step: 'promote-database',
+      outcome: 'done',
+      detail: 'moved',
+      data,
+    });
     const members = listMembers(streams, 2).map((operation) => ({ operation, op: streams.events() }));
     const broadcasts = listGroupNotices(group, members, [], teamsConfig).filter(({ isBroadcast }) => isBroadcast);
     expect(listMentions(broadcasts)).toEqual([listIds('a'), listIds('b')]);

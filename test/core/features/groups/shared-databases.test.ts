@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { findHeldMembers, type MemberChoice } from '../../../../core/features/groups/shared-databases.ts';
-import { asked } from '../../messages-world.ts';
+import { requestedPromote } from '../../messages-world.ts';
 
-const { plan, facts } = asked().operation();
+const { plan, facts } = requestedPromote().operation();
 const toMember = (application: string, partners: readonly string[], forced = false): MemberChoice => ({
   plan: { ...plan, application, forced },
   facts: { ...facts, leftBehind: partners.map((name) => ({ part: 'application', name, isOwner: true })) },

@@ -12,22 +12,22 @@ import { listHomeRows } from '../../../../core/features/home-tab/rows.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { complaintsOfView } from '../../../../simulator/slack/blocks.ts';
-import { later, shop } from '../../fixture.ts';
-import { asked, config, over, underWay } from '../../messages-world.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { getShop, timeAt } from '../../fixture.ts';
+import { endedPromote, requestedPromote, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 
-const AWAY: Scene = { writer: STANDBY, dns: [STANDBY] };
+const AWAY: PlacementScene = { writer: STANDBY, dns: [STANDBY] };
 
 function overviewOf(
   name: string,
-  scene: Scene,
+  scene: PlacementScene,
   operations: readonly Operation[] = [],
-  now = later(30),
+  now = timeAt(30),
   bothRegions?: Partial<Placement>,
   readiness: Readiness = { ...EMPTY_READINESS, passed: ['ttl'] },
   findings = NO_FINDINGS,
 ) {
-  const app = config.applications['shop'];
+  const app = TEAM_CONFIG.applications['shop'];
   if (app === undefined) throw new Error('no shop');
   const records = {
     drillEvents: [],
@@ -36,28 +36,28 @@ function overviewOf(
     readinessCheckedAt: undefined,
     findings,
   };
-  const placement = createNextPlacementRecord(undefined, { ...placementOf(scene), ...bothRegions });
+  const placement = createNextPlacementRecord(undefined, { ...buildPlacement(scene), ...bothRegions });
   return buildOverview(
     name,
     bothRegions === undefined ? app : { ...app, serves: 'both' },
-    config,
+    TEAM_CONFIG,
     { operations, messageUrl: undefined, lockEvents: [], records: { ...records, watched: placement } },
     now,
   );
 }
 
-const listRows = (...overviews: Parameters<typeof listHomeRows>[0]) => listHomeRows(overviews, config, later(30));
-const render = (overviews: readonly ApplicationOverview[], person: string, now = later(30)) => {
-  const reader = listIdentities(config).find(({ id }) => id === person);
+const listRows = (...overviews: Parameters<typeof listHomeRows>[0]) => listHomeRows(overviews, TEAM_CONFIG, timeAt(30));
+const render = (overviews: readonly ApplicationOverview[], person: string, now = timeAt(30)) => {
+  const reader = listIdentities(TEAM_CONFIG).find(({ id }) => id === person);
   if (reader === undefined) throw new Error(`no ${person}`);
-  return renderHomeView(overviews, reader, config, now);
+  return renderHomeView(overviews, reader, TEAM_CONFIG, now);
 };
 
 test('the Home tab sorts applications by urgency and gives each one action button', () => {
   const rows = listRows(
     overviewOf('quiet', {}),
-    overviewOf('back', AWAY, [over().operation()]),
-    overviewOf('away', { ...AWAY, home: 'lost' }, [over().operation()]),
+    overviewOf('back', AWAY, [endedPromote().operation()]),
+    overviewOf('away', { ...AWAY, home: 'lost' }, [endedPromote().operation()]),
     { application: 'unread', why: 'DynamoDB gave no answer' },
     overviewOf('lost', { home: 'lost' }),
   );
@@ -78,18 +78,18 @@ test('the Home tab offers no failback while it is unclear which database has the
     id: 'disputed',
     what: '',
     fix: '',
-    since: later(0),
+    since: timeAt(0),
   } as const;
   const readiness = { ...EMPTY_READINESS, findings: [finding] };
-  const overview = overviewOf('shop', AWAY, [over().operation()], later(30), undefined, readiness);
+  const overview = overviewOf('shop', AWAY, [endedPromote().operation()], timeAt(30), undefined, readiness);
   const [row] = listRows(overview);
   expect([row?.button.text.text, row?.text]).toEqual(['Details', expect.stringContaining('Delete nothing')]);
   expect(row?.text).not.toContain('plan the failback');
   expect(listFailbackEntries([{ application: 'shop', wave: 1 }], [overview])[0]?.says).toContain('Delete nothing');
 });
 
-test.each<[string, Scene, readonly Operation[]]>([
-  ['the writer in the standby is down', { ...AWAY, standby: 'database-down' }, [over().operation()]],
+test.each<[string, PlacementScene, readonly Operation[]]>([
+  ['the writer in the standby is down', { ...AWAY, standby: 'database-down' }, [endedPromote().operation()]],
   ['the standby of a lost home is down', { home: 'lost', standby: 'database-down' }, []],
   ['people have separated the databases', { ...AWAY, standby: 'failing', hasNoFollower: true }, []],
 ])('the Home tab offers no move if %s', (_, scene, operations) => {
@@ -100,7 +100,7 @@ test.each<[string, Scene, readonly Operation[]]>([
 
 const OUT = { isStandbyOut: true } as const;
 
-test.each<[string, Scene, Partial<Placement>, string]>([
+test.each<[string, PlacementScene, Partial<Placement>, string]>([
   ['Take us-west-2 out ...', { standby: 'failing' }, {}, `/dr take-out cart ${STANDBY}`],
   ['Open promote ...', { home: 'failing' }, {}, `/dr take-out cart ${HOME}`],
   ['Details', { home: 'failing', standby: 'failing' }, {}, 'does not serve users'],
@@ -109,7 +109,7 @@ test.each<[string, Scene, Partial<Placement>, string]>([
   ['Open promote ...', { dns: [HOME], home: 'failing' }, OUT, 'is OUT'],
 ])('the Home tab shows the button "%s" for an active-active application: %j %j', (label, scene, pin, says) => {
   const both = { dns: [HOME, STANDBY], takesRemoteWrites: true, ...scene };
-  const [row] = listRows(overviewOf('cart', both, [], later(30), { resolvedTo: [HOME], ...pin }));
+  const [row] = listRows(overviewOf('cart', both, [], timeAt(30), { resolvedTo: [HOME], ...pin }));
   expect(row?.button.text.text).toBe(label);
   expect(row?.text).toContain(says);
 });
@@ -128,18 +128,18 @@ test('the Home tab offers a reprotect button for a stale standby', () => {
 });
 
 test('the Home tab does not claim that users are served when monitoring data is stale', () => {
-  const [row] = listRows(overviewOf('shop', {}, [], later(3_600)));
+  const [row] = listRows(overviewOf('shop', {}, [], timeAt(3_600)));
   expect(row?.text).toContain('no recent record of its users');
   expect(row?.text).not.toContain('serves users');
 });
 
 test('the Home tab shows decision buttons only to users who can make the decision', () => {
-  const request = asked();
-  const pause = underWay().op('step-paused', {
+  const request = requestedPromote();
+  const pause = runningPromote().op('step-paused', {
     step: 'scale-out',
     why: 'no capacity',
     nonce: 'n',
-    deadline: later(7_200),
+    deadline: timeAt(7_200),
   });
   const listActions = (streams: typeof request, person: string): readonly string[] =>
     render([overviewOf('shop', {}, [streams.operation()])], person, streams.now).blocks.flatMap((block) =>
@@ -151,9 +151,9 @@ test('the Home tab shows decision buttons only to users who can make the decisio
 });
 
 test('the Home tab shows an automatic failover’s start time instead of an approval count', () => {
-  const streams = asked();
+  const streams = requestedPromote();
   const { request, ...rest } = streams.operation();
-  const terms = { ...request.terms, app: { ...shop(), armed: { veto_s: 120, maxLoss_s: 60 } } };
+  const terms = { ...request.terms, app: { ...getShop(), armed: { veto_s: 120, maxLoss_s: 60 } } };
   const operation = { ...rest, request: { ...request, requester: MUSTER_IDENTITY, terms } };
   const shown = JSON.stringify(render([overviewOf('shop', {}, [operation])], 'bo', streams.now));
   expect(shown).toMatch(/Muster moves shop to us-west-2 at .*modal:decline.*by itself at \d\d:\d\d:\d\d UTC/);
@@ -172,7 +172,7 @@ test('the Home tab for 120 applications fits Slack’s limits and counts the omi
 
 test('in a group’s failback, a later wave waits only for members that are not home', () => {
   const members = ['identity', 'orders', 'shop'].map((application, nth) => ({ application, wave: nth + 1 }));
-  const away = overviewOf('', AWAY, [over().operation()]);
+  const away = overviewOf('', AWAY, [endedPromote().operation()]);
   expect(listFailbackEntries(members, [overviewOf('', {}), away, away]).map(({ says }) => says)).toEqual([
     'is at home in us-east-1.',
     'is in us-west-2.',
@@ -181,7 +181,7 @@ test('in a group’s failback, a later wave waits only for members that are not 
 });
 
 test('in `observe` mode, the Home tab points to the runbook instead of offering a move', () => {
-  const scenes: Scene[] = [{}, { home: 'lost' }];
+  const scenes: PlacementScene[] = [{}, { home: 'lost' }];
   for (const scene of scenes) {
     const overview = overviewOf('shop', scene);
     const [row] = listRows({ ...overview, app: { ...overview.app, mode: 'observe' } });
@@ -194,17 +194,19 @@ test.each([
   [30, /By .*restore a temporary database copy.*See `\/dr status shop details`/],
   [2 * 86_400, /The backup for the lost rows may have expired/],
 ])('the Home tab names the backup’s deadline after %i s', (elapsed_s, expected) => {
-  expect(listRows(overviewOf('shop', AWAY, [over().operation()], later(elapsed_s)))[0]?.text).toMatch(expected);
+  expect(listRows(overviewOf('shop', AWAY, [endedPromote().operation()], timeAt(elapsed_s)))[0]?.text).toMatch(
+    expected,
+  );
 });
 
-test.each<[Scene, string]>([
+test.each<[PlacementScene, string]>([
   [{}, 'the clients that still use the old database in us-east-1'],
   [{ home: 'database-down' }, 'The old database in us-east-1 is stopped'],
 ])('the Home tab says what the watch saw of the old database (%j)', (home, expected) => {
-  const promote = over({}, { noStandbySince: later(0) }).operation();
+  const promote = endedPromote({}, { noStandbySince: timeAt(0) }).operation();
   const findings = { ...NO_FINDINGS, moveWithOldClients: promote.id };
-  const scene: Scene = { ...AWAY, hasNoFollower: true, ...home };
-  const overview = overviewOf('shop', scene, [promote], later(30), undefined, EMPTY_READINESS, findings);
+  const scene: PlacementScene = { ...AWAY, hasNoFollower: true, ...home };
+  const overview = overviewOf('shop', scene, [promote], timeAt(30), undefined, EMPTY_READINESS, findings);
   expect(listRows(overview)[0]?.text).toContain(expected);
 });
 
@@ -215,10 +217,10 @@ test('the Home tab offers no failback to a dead address', () => {
     id: 'dead-address',
     what: '',
     fix: '',
-    since: later(0),
+    since: timeAt(0),
   } as const;
   const readiness = { ...EMPTY_READINESS, findings: [finding] };
-  const [row] = listRows(overviewOf('shop', AWAY, [over().operation()], later(30), undefined, readiness));
+  const [row] = listRows(overviewOf('shop', AWAY, [endedPromote().operation()], timeAt(30), undefined, readiness));
   expect(row?.button.text.text).toBe('Details');
 });
 
@@ -226,11 +228,11 @@ test.each([
   [STANDBY, 'It is armed, but blocked.'],
   [HOME, 'It is armed.'],
 ])('after an unanswered readiness check in %s, the Home tab says "%s"', (region, text) => {
-  const app = { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } };
+  const app = { ...getShop(), armed: { veto_s: 60, maxLoss_s: 300 } };
   const id = `silent kms@${region}`;
-  const finding = { checks: ['kms-keys'], verdict: 'unknown', id, what: '', fix: '', since: later(0) } as const;
+  const finding = { checks: ['kms-keys'], verdict: 'unknown', id, what: '', fix: '', since: timeAt(0) } as const;
   const readiness = { ...EMPTY_READINESS, findings: [finding] };
-  const records = { drillEvents: [], operations: [], readiness, readinessCheckedAt: later(0), findings: NO_FINDINGS };
+  const records = { drillEvents: [], operations: [], readiness, readinessCheckedAt: timeAt(0), findings: NO_FINDINGS };
   const ledger = { operations: [], messageUrl: undefined, lockEvents: [], records };
-  expect(listRows(buildOverview('shop', app, config, ledger, later(30)))[0]?.text).toContain(text);
+  expect(listRows(buildOverview('shop', app, TEAM_CONFIG, ledger, timeAt(30)))[0]?.text).toContain(text);
 });

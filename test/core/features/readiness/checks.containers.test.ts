@@ -8,9 +8,9 @@ import { COUNT_OBSERVATION_FORMAT } from '../../../../core/drivers/answers.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
 import { withDriver } from '../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
-import { HOME, STANDBY, shop } from '../../fixture.ts';
-import { HEALTHY } from './healthy.ts';
-import { type Answers, gone, inStandby, judgedBy, NOW } from './world.ts';
+import { getShop, HOME, STANDBY } from '../../fixture.ts';
+import { HEALTHY_ANSWERS } from './healthy.ts';
+import { type Answers, gone, inStandby, NOW, runCheckWith } from './world.ts';
 
 const COUNTS = { desired: 1, ready: 1, present: 1 };
 const DATABASE = `shop.c0example.${HOME}.rds.amazonaws.com`;
@@ -34,7 +34,7 @@ const refuse = (): never => {
   throw gone('such thing');
 };
 const ANSWERS: Answers = {
-  ...HEALTHY,
+  ...HEALTHY_ANSWERS,
   'ecr:DescribeImages': ({ region, input }) => {
     if (input['repositoryName'] === 'denied') throw new ReadError('denied', 'ecr', 'no permission', '');
     return { imageDetails: [{ imageDigest: region }] };
@@ -47,7 +47,7 @@ const ANSWERS: Answers = {
 };
 
 const check = (id: ReadinessCheckId, home: object, standby: object, kind: 'eks' | 'function' = 'eks') =>
-  judgedBy(
+  runCheckWith(
     getReadinessCheck(id),
     {
       ...ANSWERS,
@@ -56,9 +56,9 @@ const check = (id: ReadinessCheckId, home: object, standby: object, kind: 'eks' 
       }),
     },
     {
-      ...shop(),
-      account: { id: '111122223333' } as NonNullable<ReturnType<typeof shop>['account']>,
-      services: shop()
+      ...getShop(),
+      account: { id: '111122223333' } as NonNullable<ReturnType<typeof getShop>['account']>,
+      services: getShop()
         .services.slice(0, 1)
         .map((service) => withDriver(kind, service)),
     },

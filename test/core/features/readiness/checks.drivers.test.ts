@@ -12,11 +12,11 @@ import {
   withFunctionSwitch,
 } from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { buildNameRecord } from '../../../../sandbox/world/name-switches.ts';
-import { config, HOME, STANDBY, shop } from '../../fixture.ts';
-import { BALANCER, HEALTHY } from './healthy.ts';
-import { type Answers, judgedBy, verdicts } from './world.ts';
+import { buildTestConfig, getShop, HOME, STANDBY } from '../../fixture.ts';
+import { BALANCER, HEALTHY_ANSWERS } from './healthy.ts';
+import { type Answers, runCheckWith, verdicts } from './world.ts';
 
-const changeShop = (change: (config: Config) => Config): ApplicationConfig => shop(change(config()));
+const changeShop = (change: (config: Config) => Config): ApplicationConfig => getShop(change(buildTestConfig()));
 
 const answerAsDriver = (answer: object): Answers => ({
   'lambda:InvokeFunction': { Payload: new TextEncoder().encode(JSON.stringify(answer)) },
@@ -45,18 +45,18 @@ describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
     'switches',
     'a name',
     // In us-east-1 a name always has a warning.
-    { ...shop(), home: 'us-east-2', switches: [DATABASE_NAME] },
+    { ...getShop(), home: 'us-east-2', switches: [DATABASE_NAME] },
     { 'route53:ListResourceRecordSets': { ResourceRecordSets: [buildNameRecord(DATABASE_NAME)], IsTruncated: false } },
   ],
   [
     'count-drivers',
     'a function',
-    { ...shop(), services: shop().services.map((service) => withDriver('function', service)) },
+    { ...getShop(), services: getShop().services.map((service) => withDriver('function', service)) },
     answerAsDriver({ desired: 2, ready: 2, present: 2 }),
   ],
 ])('the readiness check %s with %s', (id, _, app, ownAnswers) => {
   const check = getReadinessCheck(id);
-  const answers = { ...HEALTHY, ...ownAnswers };
+  const answers = { ...HEALTHY_ANSWERS, ...ownAnswers };
   const actions = Object.keys(ownAnswers);
 
   test('the check passes for a working setup and has a title and a rationale', async () => {
@@ -70,7 +70,7 @@ describe.each<[ReadinessCheckId, string, ApplicationConfig, Answers]>([
       const refuse = (): never => {
         throw new ReadError(why, action, why, 'wait');
       };
-      const outcomes = await judgedBy(check, { ...answers, [action]: refuse }, app);
+      const outcomes = await runCheckWith(check, { ...answers, [action]: refuse }, app);
       expect(outcomes.map(({ verdict }) => verdict)).toContain('unknown');
     }
   });
@@ -99,12 +99,12 @@ test.each([
     const app = { ...base, services: web ? [{ ...web, idle: { ...web.idle, desired } }] : [] };
     const arns = { own: [web?.standby.targetGroupArn], other: ['arn:targetgroup/reports/1'], none: [] }[group];
     const answers: Answers = {
-      ...HEALTHY,
+      ...HEALTHY_ANSWERS,
       ...answerDials('UNHEALTHY'),
       'elasticloadbalancing:DescribeTargetGroups': { TargetGroups: arns.map((TargetGroupArn) => ({ TargetGroupArn })) },
       'elasticloadbalancing:DescribeTargetHealth': { TargetHealthDescriptions: [] },
     };
-    const outcomes = await judgedBy(getReadinessCheck('traffic-switch'), answers, app);
+    const outcomes = await runCheckWith(getReadinessCheck('traffic-switch'), answers, app);
     expect(outcomes.flatMap(({ verdict, what }) => (verdict === 'pass' ? [] : `${verdict} ${what}`))).toEqual(
       findings.map((pattern) => expect.stringMatching(pattern)),
     );
@@ -118,11 +118,11 @@ test.each([
 ])(
   'with `serves: both`, traffic dials of %i and %i percent give the findings %j',
   async (home_percent, standby_percent, findings) => {
-    const answers = { ...HEALTHY, ...answerDials('HEALTHY', home_percent, standby_percent) };
-    const outcomes = await judgedBy(
+    const answers = { ...HEALTHY_ANSWERS, ...answerDials('HEALTHY', home_percent, standby_percent) };
+    const outcomes = await runCheckWith(
       getReadinessCheck('traffic-switch'),
       answers,
-      shop(withBothRegions(byAccelerator(config()))),
+      getShop(withBothRegions(byAccelerator(buildTestConfig()))),
     );
     expect(outcomes.flatMap(({ verdict, what }) => (verdict === 'pass' ? [] : `${verdict} ${what}`))).toEqual(findings);
   },

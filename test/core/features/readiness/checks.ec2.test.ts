@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { ReadError, type ReadRequest } from '../../../../core/checks/check.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 import { type Answers, gone, inStandby, verdicts } from './world.ts';
 
 const sizes = { active: { min: 2, desired: 10, max: 20 }, idle: { min: 0, desired: 0, max: 2 } };
 const app = {
-  ...shop(),
+  ...getShop(),
   services: [{ kind: 'ec2' as const, name: 'web', home: { group: 'a' }, standby: { group: 'b' }, ...sizes }],
 };
 

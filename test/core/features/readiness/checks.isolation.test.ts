@@ -4,11 +4,11 @@ import { type ReadRequest, runCheckSafely } from '../../../../core/checks/check.
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { asGroup } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withIsolation } from '../../../../sandbox/rehearsal/scenarios/isolation.ts';
-import { config, shop } from '../../fixture.ts';
-import { type Answers, answering, NOW } from './world.ts';
+import { buildTestConfig, getShop } from '../../fixture.ts';
+import { type Answers, fakeAnswers, NOW } from './world.ts';
 
-const { applications: fleet } = withIsolation('shop')(config());
-const isolated = shop({ ...config(), applications: fleet });
+const { applications: fleet } = withIsolation('shop')(buildTestConfig());
+const isolated = getShop({ ...buildTestConfig(), applications: fleet });
 const [A, B] = ['subnet-0a1b2c3d', 'subnet-0e4f5a6b'];
 
 const tasksIn = (ofShop: readonly string[] | undefined, ofBlog = ['subnet-of-blog']): Answers => ({
@@ -39,7 +39,7 @@ const SOUND: Answers = {
 };
 
 async function find(answers: Answers, app: ApplicationConfig = isolated): Promise<readonly string[]> {
-  const context = { appName: 'shop', app, fleet, read: answering({ ...SOUND, ...answers }), now: NOW };
+  const context = { appName: 'shop', app, fleet, read: fakeAnswers({ ...SOUND, ...answers }), now: NOW };
   const outcomes = await runCheckSafely(() => getReadinessCheck('isolation').run(context));
   return outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [`${outcome.verdict}: ${outcome.id}`]));
 }
@@ -71,6 +71,12 @@ test('the isolation check includes the subnets of an Auto Scaling group', async 
 
 test('the isolation check makes no call if isolation is not configured', async () => {
   expect(
-    await getReadinessCheck('isolation').run({ appName: 'shop', app: shop(), fleet, read: answering({}), now: NOW }),
+    await getReadinessCheck('isolation').run({
+      appName: 'shop',
+      app: getShop(),
+      fleet,
+      read: fakeAnswers({}),
+      now: NOW,
+    }),
   ).toEqual([]);
 });

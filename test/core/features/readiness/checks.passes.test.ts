@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
-import { HEALTHY } from './healthy.ts';
+import { HEALTHY_ANSWERS } from './healthy.ts';
 import { joined } from './needed-rows.ts';
-import { judgedBy, verdicts } from './world.ts';
+import { runCheckWith, verdicts } from './world.ts';
 
 test('the address range check passes for non-overlapping networks joined by transit gateways', async () => {
   const apart = joined(['10.0.0.0/16'], '10.1.0.0/16');
-  expect(await verdicts(getReadinessCheck('address-ranges'), { ...HEALTHY, ...apart })).toEqual(['pass']);
+  expect(await verdicts(getReadinessCheck('address-ranges'), { ...HEALTHY_ANSWERS, ...apart })).toEqual(['pass']);
 });
 
 test.each(['queues', 'user-pools', 'database-proxies', 'caches'] as const)(
@@ -16,7 +16,7 @@ test.each(['queues', 'user-pools', 'database-proxies', 'caches'] as const)(
     const plain = { taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web:1' }] } };
     expect(
       await verdicts(getReadinessCheck(id), {
-        'ecs:DescribeServices': HEALTHY['ecs:DescribeServices'] ?? {},
+        'ecs:DescribeServices': HEALTHY_ANSWERS['ecs:DescribeServices'] ?? {},
         'ecs:DescribeTaskDefinition': plain,
       }),
     ).toEqual([]);
@@ -44,6 +44,8 @@ test.each<[ReadinessCheckId, object]>([
   ],
 ])('the check %s passes for a resource that is being updated', async (id, answers) => {
   expect(
-    new Set((await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers })).map(({ verdict }) => verdict)),
+    new Set(
+      (await runCheckWith(getReadinessCheck(id), { ...HEALTHY_ANSWERS, ...answers })).map(({ verdict }) => verdict),
+    ),
   ).toEqual(new Set(['pass']));
 });

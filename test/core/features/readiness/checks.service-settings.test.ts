@@ -3,12 +3,12 @@ import { type CheckContext, hasPassed, ReadError, type ReadRequest } from '../..
 import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
-import { shop } from '../../fixture.ts';
-import { HEALTHY } from './healthy.ts';
-import { type Answers, answering, inStandby, NOW } from './world.ts';
+import { getShop } from '../../fixture.ts';
+import { HEALTHY_ANSWERS } from './healthy.ts';
+import { type Answers, fakeAnswers, inStandby, NOW } from './world.ts';
 
 const ID = 'service-settings';
-const APP = { ...shop(), services: shop().services.slice(0, 1) };
+const APP = { ...getShop(), services: getShop().services.slice(0, 1) };
 const COUNTS = { active: { min: 2, desired: 10, max: 20 }, idle: { min: 0, desired: 0, max: 2 } };
 const ON_EC2: Partial<CheckContext> = {
   app: { ...APP, services: [{ kind: 'ec2', name: 'web', home: { group: 'a' }, standby: { group: 'b' }, ...COUNTS }] },
@@ -22,7 +22,7 @@ const compare = (answers: Answers, context: Partial<CheckContext> = {}) =>
     appName: 'shop',
     app: APP,
     fleet: { shop: APP },
-    read: answering({ ...HEALTHY, ...answers }),
+    read: fakeAnswers({ ...HEALTHY_ANSWERS, ...answers }),
     now: NOW,
     ...context,
   });

@@ -8,13 +8,13 @@ import {
 import { READINESS_READ_ACTIONS, type ReadAction } from '../../../../core/checks/actions.ts';
 import { listNotChecked, type ReadAws, ReadError, runCheckSafely } from '../../../../core/checks/check.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
-import { HEALTHY } from './healthy.ts';
-import { answering, judgedBy, NOW, ready, verdicts } from './world.ts';
+import { HEALTHY_ANSWERS } from './healthy.ts';
+import { fakeAnswers, NOW, ready, runCheckWith, verdicts } from './world.ts';
 
 /** Which of the answers that it needs a check asks for. */
 async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<ReadonlySet<ReadAction>> {
   const actions = new Set<ReadAction>();
-  const answers = answering(HEALTHY);
+  const answers = fakeAnswers(HEALTHY_ANSWERS);
   const read: ReadAws = (question) => {
     actions.add(question.action);
     return answers(question);
@@ -54,7 +54,7 @@ describe.each(
   const check = getReadinessCheck(id);
 
   test('the check passes for a ready standby and has a title and a rationale', async () => {
-    expect(new Set(await verdicts(check, HEALTHY))).toEqual(new Set(['pass']));
+    expect(new Set(await verdicts(check, HEALTHY_ANSWERS))).toEqual(new Set(['pass']));
     expect(check.title).toMatch(/^[A-Z].{5,}[^.]$/);
     expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
   });
@@ -65,11 +65,13 @@ describe.each(
       // The tags are then compared instead (test/sim/broken-standby/aged.test.ts).
       if (action === 'ecs:DescribeServiceRevisions') {
         expect(id).toBe('images');
-        expect(listNotChecked(await judgedBy(check, { ...HEALTHY, [action]: {} })).join()).toContain(action);
+        expect(listNotChecked(await runCheckWith(check, { ...HEALTHY_ANSWERS, [action]: {} })).join()).toContain(
+          action,
+        );
         continue;
       }
       for (const why of ['denied', 'silent'] as const) {
-        const answers = answering(HEALTHY);
+        const answers = fakeAnswers(HEALTHY_ANSWERS);
         const read: ReadAws = (question) =>
           question.action === action ? Promise.reject(new ReadError(why, action, why, 'wait')) : answers(question);
         const all = await runCheckSafely(() =>
@@ -86,7 +88,7 @@ describe.each(
       }
       // WAF's empty answer means that there is no web ACL. ECS's means that the service is missing.
       const answer = action === 'wafv2:GetWebACLForResource' ? { WebACL: {} } : {};
-      const outcomes = await judgedBy(check, { ...HEALTHY, [action]: answer });
+      const outcomes = await runCheckWith(check, { ...HEALTHY_ANSWERS, [action]: answer });
       const isSaidMissing =
         action === 'ecs:DescribeServices' && PROTECTION_CHECK_IDS.includes(id) && listNotChecked(outcomes).length > 0;
       expect(isSaidMissing || outcomes.some(({ verdict }) => verdict !== 'pass'), `${action} answers nonsense`).toBe(

@@ -3,11 +3,11 @@ import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { ReadError, type ReadRequest } from '../../../../core/checks/check.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { byControls } from '../../../../sandbox/rehearsal/scenarios/arc.ts';
-import { config, shop } from '../../fixture.ts';
-import { HEALTHY, SECRET } from './healthy.ts';
+import { buildTestConfig, getShop } from '../../fixture.ts';
+import { HEALTHY_ANSWERS, SECRET } from './healthy.ts';
 import { NEEDED } from './needed-rows.ts';
 import { OF_SERVICES } from './service-rows.ts';
-import { gone, inStandby, judgedBy, type Row } from './world.ts';
+import { gone, inStandby, type Row, runCheckWith } from './world.ts';
 
 const cluster =
   (change: object, version = '16.6') =>
@@ -23,9 +23,9 @@ const cluster =
 const encrypted = { StorageEncrypted: true, KmsKeyId: 'key-1' };
 const key = (KeyState: string) => ({ 'kms:DescribeKey': { KeyMetadata: { KeyState, KeyManager: 'CUSTOMER' } } });
 /** The blog of the example, whose traffic moves by its record. */
-const BY_RECORD = config().applications['blog'] ?? shop();
+const BY_RECORD = buildTestConfig().applications['blog'] ?? getShop();
 /** The shop, whose traffic moves by routing controls. */
-const BY_CONTROLS = shop(byControls(config()));
+const BY_CONTROLS = getShop(byControls(buildTestConfig()));
 /** The endpoints of these regions answer so, and the others with a state. */
 const endpoints = (regions: RegExp, answer: () => object) => ({
   'route53-recovery-cluster:GetRoutingControlState': ({ region }: ReadRequest<unknown>) =>
@@ -373,7 +373,12 @@ const ROWS: { readonly [Id in ReadinessCheckId]?: readonly Row[] } = {
       },
       'warn: record shop.example.com A 300',
     ],
-    ['by muster.yaml', {}, 'warn: configured 120', { ...shop(), traffic: { ...shop().traffic, ...{ ttl_s: 120 } } }],
+    [
+      'by muster.yaml',
+      {},
+      'warn: configured 120',
+      { ...getShop(), traffic: { ...getShop().traffic, ...{ ttl_s: 120 } } },
+    ],
   ],
 };
 
@@ -382,7 +387,7 @@ const EVERY = Object.entries(ROWS).flatMap(([id, rows]) =>
 );
 
 test.each(EVERY)('the check $id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {
-  const all = await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers }, app);
+  const all = await runCheckWith(getReadinessCheck(id), { ...HEALTHY_ANSWERS, ...answers }, app);
   const first = all.find((one) => one.verdict !== 'pass');
   const [found, named = ''] = [finds].flat();
   expect(first).toMatchObject({ what: expect.stringContaining(named), fix: expect.any(String) });

@@ -40,8 +40,8 @@ const subnetsIn = (region: string) =>
     AvailableIpAddressCount: 200,
   }));
 
-/** An application whose standby is ready, as AWS answers it: every check passes. Each test changes what it is about. */
-export const HEALTHY: Answers = {
+/** AWS's answers for a standby that passes every check. A test overrides the answers that it is about. */
+export const HEALTHY_ANSWERS: Answers = {
   'acm:DescribeCertificate': { Certificate: { Status: 'ISSUED', NotAfter: new Date('2027-11-01') } },
   'application-autoscaling:DescribeScalableTargets': { ScalableTargets: [{ SuspendedState: {} }] },
   'application-autoscaling:DescribeScheduledActions': { ScheduledActions: [] },

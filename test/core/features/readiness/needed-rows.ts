@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import type { ReadRequest } from '../../../../core/checks/check.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 import { environmentIn } from './healthy.ts';
 import { gone, inStandby, type Row } from './world.ts';
 
@@ -45,7 +45,7 @@ const replicas = (...UserPoolReplicas: readonly object[]) => ({
 const consumer = (): ApplicationConfig => {
   const uuid = '5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f';
   return {
-    ...shop(),
+    ...getShop(),
     workers: [{ kind: 'event-source-mapping', name: 'mails', home: { uuid }, standby: { uuid } }],
   };
 };

@@ -3,7 +3,7 @@ import { loadConfigOrExample } from '../../../../cli/artifacts.ts';
 import type { ReadinessFinding } from '../../../../core/engine/readiness.ts';
 import { judgeReadiness } from '../../../../core/engine/verdict/verdict.ts';
 import { formatReadiness, renderReadinessChanges } from '../../../../core/features/readiness/readiness-message.ts';
-import { readable } from '../../messages-text.ts';
+import { renderAsText } from '../../messages-text.ts';
 
 const AT = '2026-11-20T03:00:00.000Z';
 const finding = (what: string, verdict: ReadinessFinding['verdict'] = 'fail'): ReadinessFinding => ({
@@ -20,7 +20,7 @@ test('a readiness notification for many applications shows five findings and cou
     `app${nth}`,
     { added: [finding(`key ${nth} is off`)], resolved: [] },
   ]);
-  const words = readable(renderReadinessChanges(new Map(apps as never)));
+  const words = renderAsText(renderReadinessChanges(new Map(apps as never)));
   expect(words.split('\n')).toHaveLength(7);
   expect(words).toMatch(/^\*Readiness: 9 new problems would stop a promote or make it fail\.\*/);
   expect(words).toMatch(/\n4 more, and all details: `\/dr readiness`\./);
@@ -32,7 +32,7 @@ test('a later application’s failure is not hidden behind the warnings of an ea
     ['blog', { added: warnings, resolved: [] }],
     ['shop', { added: [finding('the key is off'), finding('no answer', 'unknown')], resolved: [] }],
   ]);
-  expect(readable(renderReadinessChanges(changes))).toMatch(/^.*\n.*the key is off.*\n.*no answer.*\n.*warning 0/);
+  expect(renderAsText(renderReadinessChanges(changes))).toMatch(/^.*\n.*the key is off.*\n.*no answer.*\n.*warning 0/);
 });
 
 test('the message for one application counts the passed checks, and names the check of each finding', async () => {

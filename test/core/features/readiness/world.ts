@@ -9,9 +9,9 @@ import {
   type ReadRequest,
   runCheckSafely,
 } from '../../../../core/checks/check.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 
-/** What AWS answers to an action, for everybody or by the question. */
+/** AWS's answer to one action, or a function that computes it from the request. */
 type Answer = object | ((question: ReadRequest<unknown>) => object);
 export type Answers = { readonly [Action in ReadAction]?: Answer };
 
@@ -28,11 +28,15 @@ export type Row = readonly [
 
 export const inStandby = ({ region }: ReadRequest<unknown>): boolean => region === 'us-west-2';
 
+/** The time at which the checks run. */
 export const NOW = '2026-11-20T03:00:00.000Z';
 export const gone = (what: string): ReadError => new ReadError('absent', what, `there is no ${what}`, 'create it');
 
-/** Answers as AWS would, checked by the question's schema as in the product; what is not there is an error of the test. */
-export const answering =
+/**
+ * Returns a reader of AWS that gives these answers, and validates them as the product does. It throws for any other
+ * action.
+ */
+export const fakeAnswers =
   (answers: Answers): ReadAws =>
   async (question) => {
     const found = answers[question.action];
@@ -45,7 +49,7 @@ export const answering =
 
 /** The example with a cache, a table and a pair of buckets, so that every check concerns it. */
 export function ready(): ApplicationConfig {
-  const app = shop();
+  const app = getShop();
   const drill = {
     smokeTests: [],
     ...app.drill,
@@ -55,16 +59,16 @@ export function ready(): ApplicationConfig {
   return { ...app, drill, caches: [{ globalDatastore: 'ldgnf-sessions', home: 'sessions', standby: 'sessions' }] };
 }
 
-/** What a check makes of these answers. */
-export function judgedBy(
+/** Runs a check against these answers, and returns its outcomes. */
+export function runCheckWith(
   check: ReadinessCheck,
   answers: Answers,
   app: ApplicationConfig = ready(),
 ): Promise<readonly CheckOutcome[]> {
-  const context = { appName: 'shop', app, fleet: { shop: app }, read: answering(answers), now: NOW };
+  const context = { appName: 'shop', app, fleet: { shop: app }, read: fakeAnswers(answers), now: NOW };
   return runCheckSafely(() => check.run(context));
 }
 
-/** The same as one word each: the verdict, and the id of what was found. */
-export const verdicts = async (...asked: Parameters<typeof judgedBy>): Promise<readonly string[]> =>
-  (await judgedBy(...asked)).map((one) => (one.verdict === 'pass' ? 'pass' : `${one.verdict}: ${one.id}`));
+/** Runs a check, and returns each outcome as `pass`, or as its verdict and id. */
+export const verdicts = async (...asked: Parameters<typeof runCheckWith>): Promise<readonly string[]> =>
+  (await runCheckWith(...asked)).map((one) => (one.verdict === 'pass' ? 'pass' : `${one.verdict}: ${one.id}`));

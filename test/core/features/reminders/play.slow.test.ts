@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { addDays, type Day, isInQuietHours, toLocalTime } from '../../../../core/base/calendar.ts';
 import type { DrillRemindersConfig } from '../../../../core/base/config/schema.ts';
 import { seeded } from '../../../../simulator/random.ts';
-import { config } from '../../fixture.ts';
+import { buildTestConfig } from '../../fixture.ts';
 import { type Fate, type Got, Play } from './play.ts';
 
 const HOUR_MS = 3_600_000;
@@ -11,7 +11,7 @@ const ROTA = ['ana', 'bo', 'chen'];
 
 const playOf = (drills: Partial<DrillRemindersConfig> = {}, names = ['shop'], start_ms = START_MS): Play =>
   new Play(
-    config((raw) => {
+    buildTestConfig((raw) => {
       raw['drills'] = { rota: ROTA, ...drills };
     }),
     names,

@@ -14,7 +14,7 @@ import {
 } from '../../../../core/features/reminders/reminder-modals-message.ts';
 import { mayRemindOn } from '../../../../core/features/reminders/round.ts';
 import { complaintsOfBlocks, complaintsOfView } from '../../../../simulator/slack/blocks.ts';
-import { config } from '../../fixture.ts';
+import { buildTestConfig } from '../../fixture.ts';
 
 const TODAY = '2026-12-18';
 const LONG = `${'&<>`*_~ 🚨 <!channel> '.repeat(40)}end`;
@@ -44,7 +44,7 @@ const wordsOf = (cfg: Config, entry: ReminderContent): string =>
 
 describe('a reminder', () => {
   test('a reminder gives an overdue drill’s due date in the past tense', () => {
-    const { text } = renderReminderMessage(config(), [told()], 0, '2026-12-31');
+    const { text } = renderReminderMessage(buildTestConfig(), [told()], 0, '2026-12-31');
     expect(text).toContain('a drill was due Thursday 24 December, 7 days overdue');
   });
 
@@ -58,7 +58,7 @@ describe('a reminder', () => {
 
   test('a drill reminder shows the due date, the assignee, the last drill and action buttons', () => {
     const message = renderReminderMessage(
-      config(),
+      buildTestConfig(),
       [told({ lastRecoveryText: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindingCount: 2 })],
       0,
       TODAY,
@@ -76,13 +76,13 @@ describe('a reminder', () => {
 
   test('a reminder explains a skipped assignee or an empty rotation', () => {
     const passedOver = [{ person: 'bo', why: 'left Slack' }] as const;
-    expect(wordsOf(config(), told({ passedOver }))).toContain('Bo Larsen left Slack, so the turn passed on');
-    expect(wordsOf(config(), told({ person: null }))).toContain('Correct drills.rota in muster.yaml');
+    expect(wordsOf(buildTestConfig(), told({ passedOver }))).toContain('Bo Larsen left Slack, so the turn passed on');
+    expect(wordsOf(buildTestConfig(), told({ person: null }))).toContain('Correct drills.rota in muster.yaml');
   });
 
   test('a reminder has no Start drill button when no drill is due', () => {
     const openIssues = [{ id: 'away:x', reminderDays: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
-    const words = wordsOf(config(), told({ isRehearsalDue: false, openIssues }));
+    const words = wordsOf(buildTestConfig(), told({ isRehearsalDue: false, openIssues }));
     expect(words).toContain('It runs in us-west-2.');
     expect(words).not.toContain('Start drill');
   });
@@ -100,7 +100,7 @@ test('a reminder for many applications stays within Slack’s limits, however lo
       openIssues: Array.from({ length: 30 }, (_, n) => ({ id: `${n}`, reminderDays: [TODAY] as const, text: LONG })),
     }),
   );
-  const message = renderReminderMessage({ ...config(), people }, many, 80, TODAY);
+  const message = renderReminderMessage({ ...buildTestConfig(), people }, many, 80, TODAY);
   expect(complaintsOfBlocks(message.blocks, 'message', '/blocks')).toEqual([]);
   expect(message.text.length).toBeLessThanOrEqual(4_000);
   expect(JSON.stringify(message.blocks.at(-1))).toContain('80 more follow in an hour');
@@ -119,9 +119,9 @@ test('each reminder dialog is valid for Slack, and shows the current state', () 
   const ids = { reminder: 'shop', after: PASSED.id };
   const now = { ids, rehearsal, postponement, currentPerson: 'ana', nextPerson: 'chen', today: TODAY };
   for (const view of [
-    renderScheduleModal(config(), now),
-    renderSnoozeModal(config(), now),
-    renderPassTurnModal(config(), now),
+    renderScheduleModal(buildTestConfig(), now),
+    renderSnoozeModal(buildTestConfig(), now),
+    renderPassTurnModal(buildTestConfig(), now),
   ]) {
     expect(complaintsOfView(view, 'modal')).toEqual([]);
     expect(JSON.stringify(view)).toContain('Bo Larsen snoozed its reminders until Friday 25 December');

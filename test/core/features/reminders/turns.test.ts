@@ -7,7 +7,7 @@ import {
   type TurnWithStatus,
 } from '../../../../core/features/reminders/turns.ts';
 import { seeded } from '../../../../simulator/random.ts';
-import { config } from '../../fixture.ts';
+import { buildTestConfig } from '../../fixture.ts';
 import { Play } from './play.ts';
 
 const ROTA = ['ana', 'bo', 'chen'];
@@ -71,7 +71,7 @@ describe('the person who is reminded', () => {
 function share(applications: number, days: number): ReadonlyMap<string, number> {
   const random = seeded(`${applications}`);
   const names = Array.from({ length: applications }, (_, index) => `app-${index}`);
-  const rota = config((raw) => {
+  const rota = buildTestConfig((raw) => {
     raw['drills'] = { rota: ROTA, every_days: 30 };
   });
   const play = new Play(rota, names, Date.parse('2026-12-18T12:00:00Z'));

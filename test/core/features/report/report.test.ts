@@ -11,19 +11,36 @@ import { renderReportMarkdown } from '../../../../core/features/report/markdown.
 import { buildReport } from '../../../../core/features/report/report.ts';
 import { buildReportSections } from '../../../../core/features/report/sections.ts';
 import { formatReportSummary } from '../../../../core/features/report/summary-message.ts';
-import { asked, config, ID, over, type Streams, underWay } from '../../messages-world.ts';
+import {
+  endedPromote,
+  OPERATION_ID,
+  type OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+} from '../../messages-world.ts';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 function reported(
-  streams: Streams,
+  streams: OperationStreams,
   more: { app?: ApplicationConfig; past?: readonly PastRunMetrics[]; what?: string; v?: number } = {},
 ): OperationReport {
   const { past = [], what, v = EVENT_VERSION } = more;
   const findings =
     what === undefined
       ? []
-      : [{ id: 'f1', operation: ID, what, openedAt: streams.now, owner: 'bo', due: '2026-12-24', closed: null }];
+      : [
+          {
+            id: 'f1',
+            operation: OPERATION_ID,
+            what,
+            openedAt: streams.now,
+            owner: 'bo',
+            due: '2026-12-24',
+            closed: null,
+          },
+        ];
   const history = {
     events: streams.events().map((event) => ({ ...event, v })),
     votes: streams.votes(),
@@ -35,14 +52,14 @@ function reported(
   return buildReport(
     { ...operation, request: { ...operation.request, terms: { ...terms, ...(app && { app }) } } },
     history,
-    config,
+    TEAM_CONFIG,
     { findings, pastRuns: past },
     digest,
   );
 }
 
 const withTargets = (rto_minutes: number, rpo_s: number): ApplicationConfig => {
-  const shop = config.applications['shop'];
+  const shop = TEAM_CONFIG.applications['shop'];
   if (shop === undefined) throw new Error('no shop');
   return { ...shop, targets: { rto_minutes, rpo_s } };
 };
@@ -70,10 +87,10 @@ const wordsOf = (report: OperationReport): Readonly<Record<string, string>> =>
 
 describe('the report of an operation', () => {
   test('the report contains every section that an auditor needs', () => {
-    const streams = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag and its age' });
+    const streams = endedPromote({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag and its age' });
     const words = wordsOf(reported(streams, { app: withTargets(5, 30), what: 'The alarm came late' }));
     const asks: readonly (readonly [string, string])[] = [
-      ['summary', ID],
+      ['summary', OPERATION_ID],
       ['summary', 'REAL'],
       ['summary', 'home is dark'],
       ['criteria', '"at most 5 min","at least 6 min 12 s","missed"'],
@@ -98,7 +115,9 @@ describe('the report of an operation', () => {
   });
 
   test('the report shows "not measured" instead of zero for a missing measurement', () => {
-    const failed = underWay().pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
+    const failed = runningPromote()
+      .pass(600)
+      .op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
     const report = reported(failed, { app: withTargets(5, 30) });
     expect(report.criteria.map(({ measured, verdict }) => [measured, verdict])).toEqual([
       [null, 'not measured'],
@@ -111,18 +130,18 @@ describe('the report of an operation', () => {
   });
 
   test('a report can be built while the operation is still running', () => {
-    expect(wordsOf(reported(asked()))['summary']).toContain('it has not ended');
+    expect(wordsOf(reported(requestedPromote()))['summary']).toContain('it has not ended');
   });
 
   test('the same ledger always produces the same report and hash', () => {
-    const first = reported(over());
-    expect(reported(over())).toEqual(first);
+    const first = reported(endedPromote());
+    expect(reported(endedPromote())).toEqual(first);
     expect(first.contentHash).toMatch(/^[a-f0-9]{64}$/);
-    expect(reported(over({}, { rto_s: 373 })).contentHash).not.toBe(first.contentHash);
+    expect(reported(endedPromote({}, { rto_s: 373 })).contentHash).not.toBe(first.contentHash);
   });
 
   test('the report’s timeline is in chronological order', () => {
-    const times = reported(over()).timeline.map(({ at }) => at);
+    const times = reported(endedPromote()).timeline.map(({ at }) => at);
     expect(times.length).toBeGreaterThan(7);
     expect(times).toEqual(times.toSorted());
   });
@@ -137,7 +156,7 @@ describe('upper and lower bounds in reports', () => {
     muster_s: 300,
   };
   const ended = (lag_s: number) =>
-    over(
+    endedPromote(
       {},
       {
         rpo_s: 53.2,
@@ -166,10 +185,10 @@ describe('upper and lower bounds in reports', () => {
   );
 
   test('a version 4 report is rendered with bounds without changing its content or hash', () => {
-    const report = reported(over({}, { rpo_s: 53.2 }), {
+    const report = reported(endedPromote({}, { rpo_s: 53.2 }), {
       v: 4,
       app: withTargets(10, 5),
-      past: [{ ...run('2026-11-20', 372), id: ID, loss_s: 53.2 }],
+      past: [{ ...run('2026-11-20', 372), id: OPERATION_ID, loss_s: 53.2 }],
     });
     const { contentHash, ...content } = report;
     expect(contentHash).toBe(digest(toCanonicalJson(content)));
@@ -187,7 +206,7 @@ describe('upper and lower bounds in reports', () => {
 });
 
 test('the Markdown report leaves times and ARNs unescaped and omits unneeded steps', () => {
-  const streams = underWay().done('promote-caches', 'there is no cache', 'not-needed');
+  const streams = runningPromote().done('promote-caches', 'there is no cache', 'not-needed');
   const markdown = renderReportMarkdown(reported(streams, { what: '03:04:50 arn:aws:iam::1:role/x :fire:' }));
   expect(markdown).toContain('03:04:50 arn:aws:iam::1:role/x \\:fire:');
   expect(markdown).not.toContain('not needed');
@@ -208,7 +227,7 @@ describe('user input in reports', () => {
 
   /** The same operation, with these words wherever people or AWS write any. */
   const saying = (words: string): OperationReport => {
-    const streams = asked().vote('bo', 'approve', { reason: words });
+    const streams = requestedPromote().vote('bo', 'approve', { reason: words });
     streams.op('approval-decided', { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } });
     streams.start('verify').pass(5).done('verify', words, 'unconfirmed');
     streams.op('operation-ended', { outcome: 'failed', why: words });
@@ -236,13 +255,15 @@ describe('user input in reports', () => {
   });
 
   test.each(hostile)('the user input %j cannot mention anyone in a report’s Slack summary', (words) => {
-    expect(formatReportSummary(saying(words), asked().operation(), undefined)).not.toMatch(/<(?!!date\^)[!@#a-z]/i);
+    expect(formatReportSummary(saying(words), requestedPromote().operation(), undefined)).not.toMatch(
+      /<(?!!date\^)[!@#a-z]/i,
+    );
   });
 });
 
 describe('the HTML report', () => {
   const past = [run('2026-05-01', 460), run('2026-08-01', null), run('2026-11-20', 284)];
-  const page = renderReportHtml(reported(over(), { past }));
+  const page = renderReportHtml(reported(endedPromote(), { past }));
 
   test('the HTML report loads no external resources', () => {
     expect(page).toContain('default-src &#39;none&#39;');
@@ -260,7 +281,7 @@ describe('the HTML report', () => {
 
   test('chart bars stay within bounds for very short and very long operations', () => {
     for (const wait_s of [1, 90, 86_400]) {
-      const drawn = renderReportHtml(reported(asked().pass(wait_s).approve()));
+      const drawn = renderReportHtml(reported(requestedPromote().pass(wait_s).approve()));
       const places = [...drawn.matchAll(/<rect class="bar[^>]* x="([\d.]+)%"[^>]* width="([\d.]+)%"/g)];
       expect(places.length).toBeGreaterThan(0);
       for (const [, x, width] of places) expect(Number(x) + Number(width)).toBeLessThanOrEqual(101);

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { renderRunbookPage } from '../../../../core/features/runbook/page.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 
 function withWorkers(names: readonly string[]): ApplicationConfig {
-  const app = shop();
+  const app = getShop();
   return { ...app, services: app.services.map((service) => ({ ...service, worker: names.includes(service.name) })) };
 }
 
@@ -27,7 +27,7 @@ test.each([
 });
 
 test('the runbook expects no loss only from the database that it moves', () => {
-  expect(renderRunbookPage('shop', shop())).toContain(
+  expect(renderRunbookPage('shop', getShop())).toContain(
     'No loss is expected if home still uses the database in muster.yaml',
   );
 });
@@ -49,13 +49,13 @@ test('the planned runbook omits the scale-out step when every service is a worke
 });
 
 test('the runbook expects a successful write only if it has a command that writes', () => {
-  const { writeUrl: _, ...verify } = shop().verify;
-  expect(renderRunbookPage('shop', shop())).toContain('2xx for the write');
-  expect(renderRunbookPage('shop', { ...shop(), verify })).not.toContain('2xx for the write');
+  const { writeUrl: _, ...verify } = getShop().verify;
+  expect(renderRunbookPage('shop', getShop())).toContain('2xx for the write');
+  expect(renderRunbookPage('shop', { ...getShop(), verify })).not.toContain('2xx for the write');
 });
 
 test('no request of the runbook prints the body of the application’s answer', () => {
-  const requests = renderRunbookPage('shop', shop()).match(/curl -.*/g);
+  const requests = renderRunbookPage('shop', getShop()).match(/curl -.*/g);
   expect(requests).toContainEqual(expect.stringContaining('-X POST'));
   expect(requests?.filter((line) => !line.includes("-o /dev/null -w '%{http_code}"))).toEqual([]);
 });

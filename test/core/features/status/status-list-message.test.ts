@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { ApplicationStatus } from '../../../../core/features/status/data.ts';
 import { formatStatusList } from '../../../../core/features/status/status-list-message.ts';
-import { statusOf } from '../../status-world.ts';
+import { buildShopStatus } from '../../status-world.ts';
 
-const ready = statusOf({ scene: { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } } });
-const lost = statusOf();
+const ready = buildShopStatus({ scene: { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } } });
+const lost = buildShopStatus();
 
 /** The first `bad` of them have lost their home. */
 const fleet = (count: number, bad = 0): readonly ApplicationStatus[] =>

@@ -3,13 +3,13 @@ import { known } from '../../../../core/base/observed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { changeShop } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
-import { approvals, approvedBy, end, operationWith } from '../../../lambdas/reconciler/operations.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
-import { later } from '../../fixture.ts';
-import { config, topologyOf } from '../../messages-world.ts';
-import { statusOf } from '../../status-world.ts';
+import { APPROVING_VOTES, approvedAt, buildOperation, operationEnded } from '../../../lambdas/reconciler/operations.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
+import { timeAt } from '../../fixture.ts';
+import { TEAM_CONFIG, topologyOf } from '../../messages-world.ts';
+import { buildShopStatus } from '../../status-world.ts';
 
-const GLOBAL_ENDPOINT = changeShop(config, (shop) => ({
+const GLOBAL_ENDPOINT = changeShop(TEAM_CONFIG, (shop) => ({
   ...shop,
   database: shop.database.kind === 'aurora-global' ? { ...shop.database, writesThrough: 'global' } : shop.database,
 }));
@@ -28,7 +28,7 @@ function detachStandby(): Topology {
 }
 
 function createDetach(writtenAt: string | null): Operation {
-  const verified = ended('verify', 300, 'done', {
+  const verified = stepDone('verify', 300, 'done', {
     writtenAt,
     checks: 3,
     starting: [],
@@ -36,17 +36,22 @@ function createDetach(writtenAt: string | null): Operation {
     silent: [],
     bounds: [],
   });
-  const adopted = ended('promote-database', 200, 'adopted', { by: null, copiedUntil: null, why: '', standalone: true });
-  return operationWith([...approvedBy(60), adopted, verified, end('succeeded', 400)], approvals);
+  const adopted = stepDone('promote-database', 200, 'adopted', {
+    by: null,
+    copiedUntil: null,
+    why: '',
+    standalone: true,
+  });
+  return buildOperation([...approvedAt(60), adopted, verified, operationEnded('succeeded', 400)], APPROVING_VOTES);
 }
 
 test.each([
   ['people have detached it', [], 'unknown'],
   ['a promote has only asked the health endpoint', [createDetach(null)], 'unknown'],
-  ['a promote has written', [createDetach(later(299))], 'all'],
+  ['a promote has written', [createDetach(timeAt(299))], 'all'],
 ])(
   'the status says that users can write to a detached standby only after a verified write: %s',
   (_, recent, canWrite) => {
-    expect(statusOf({ topology: detachStandby(), recent }, GLOBAL_ENDPOINT).users.canWrite).toBe(canWrite);
+    expect(buildShopStatus({ topology: detachStandby(), recent }, GLOBAL_ENDPOINT).users.canWrite).toBe(canWrite);
   },
 );

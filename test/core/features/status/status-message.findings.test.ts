@@ -13,18 +13,18 @@ import { doChecksPass, mergeAnswers } from '../../../../core/plan/health/checks.
 import { evaluateHomeSamples } from '../../../../core/plan/placement/home.ts';
 import type { HealthAnswer } from '../../../../core/plan/placement/placement.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
-import { database, START, shop, topology } from '../../fixture.ts';
-import { config } from '../../messages-world.ts';
-import { countedPlacement, HOME, STANDBY } from '../../placements.ts';
-import { statusOf } from '../../status-world.ts';
+import { buildTopology, getShop, observedDatabase, START_TIME } from '../../fixture.ts';
+import { TEAM_CONFIG } from '../../messages-world.ts';
+import { buildCountedPlacement, HOME, STANDBY } from '../../placements.ts';
+import { buildShopStatus } from '../../status-world.ts';
 
 const observe = (change: Partial<Topology>, findings: WatchFindings = NO_FINDINGS): ApplicationStatus =>
-  statusOf({
-    topology: topology('healthy', change),
+  buildShopStatus({
+    topology: buildTopology('healthy', change),
     records: { findings, drillEvents: [], operations: [], readiness: { ...EMPTY_READINESS, passed: ['ttl'] } },
   });
 const listTexts = (status: ApplicationStatus): readonly string[] => [
-  formatShortStatus(status, config, buildUnknownSelfTestStatus('')),
+  formatShortStatus(status, TEAM_CONFIG, buildUnknownSelfTestStatus('')),
   formatStatusDetails(status),
   formatStatusList([status]),
   status.says,
@@ -35,11 +35,14 @@ function checkQuickly(lateCount: number): HealthAnswer {
   const answer = (index: number): HealthAnswer => ({ result: index < lateCount ? 'silent' : 'ok', detail: '' });
   return mergeAnswers([answer(0), ...Array.from({ length: 9 }, (_, index) => answer(index + 1))], doChecksPass, 1_200);
 }
-const toDoor = (lateCount: number) => ({ ...known(checkQuickly(lateCount)), at: START });
+const toDoor = (lateCount: number) => ({ ...known(checkQuickly(lateCount)), at: START_TIME });
 
 test('during an alert, a status whose checks pass offers the promote and calls nothing healthy', () => {
-  const status = observe({}, { ...NO_FINDINGS, alert: { since: START, isPartial: true } });
-  expect(status).toMatchObject({ users: { canWrite: 'unknown', alertSince: START }, home: { verdict: 'impaired' } });
+  const status = observe({}, { ...NO_FINDINGS, alert: { since: START_TIME, isPartial: true } });
+  expect(status).toMatchObject({
+    users: { canWrite: 'unknown', alertSince: START_TIME },
+    home: { verdict: 'impaired' },
+  });
   expect(renderNextButtons(status)).toMatchObject([{ action_id: 'modal:open-promote' }]);
   for (const text of listTexts(status)) {
     expect(text).toMatch(/ome users may still fail/);
@@ -52,11 +55,11 @@ test.each([
   [2, 'unknown', true],
   [10, 'unknown', true],
 ])('with %i late requests at home, users are %s', (lateCount, canWrite, isUnconfirmed) => {
-  const probes = topology('healthy').home.probes.map((probe) =>
+  const probes = buildTopology('healthy').home.probes.map((probe) =>
     probe.part === 'frontDoor' ? { ...probe, ...checkQuickly(lateCount) } : probe,
   );
   const frontDoors = { users: toDoor(0), standby: { frontDoor: toDoor(0) } };
-  const { home, users } = observe({ home: evaluateHomeSamples([{ at: START, probes }]), frontDoors });
+  const { home, users } = observe({ home: evaluateHomeSamples([{ at: START_TIME, probes }]), frontDoors });
   expect([users.canWrite, home.isUnconfirmed]).toEqual([canWrite, isUnconfirmed]);
 });
 
@@ -71,7 +74,7 @@ test.each([2, 10])('%i late requests neither fail the standby nor clear its repo
 
 test.each([
   ['Muster cannot see the database from us-west-2', unknown('no answer')],
-  ['its replication lag cannot be read', known(database({ lag: unknown('no answer') }))],
+  ['its replication lag cannot be read', known(observedDatabase({ lag: unknown('no answer') }))],
 ])('readiness is unknown, and no move is advised, if %s', (what, observed) => {
   const status = observe({ database: observed });
   expect(status.verdict).toMatchObject({ answer: 'unknown', reasons: [{ what: `${what} (no answer)` }] });
@@ -81,11 +84,14 @@ test.each([
 test('where both regions serve, a take-out is advised for an open alert, and not for one failed check in ten', () => {
   const find = (passCount: number, findings: WatchFindings) =>
     findRegionFailingUsers(
-      { ...countedPlacement(10, passCount, { dns: [HOME, STANDBY], takesRemoteWrites: true }), resolvedTo: [HOME] },
-      shop(),
+      {
+        ...buildCountedPlacement(10, passCount, { dns: [HOME, STANDBY], takesRemoteWrites: true }),
+        resolvedTo: [HOME],
+      },
+      getShop(),
       findings,
     );
-  const alerted = { ...NO_FINDINGS, alert: { since: START, isPartial: true, failingRegion: STANDBY } };
+  const alerted = { ...NO_FINDINGS, alert: { since: START_TIME, isPartial: true, failingRegion: STANDBY } };
   expect([find(9, NO_FINDINGS), find(7, NO_FINDINGS), find(10, alerted)]).toEqual([undefined, STANDBY, STANDBY]);
 });
 

@@ -9,8 +9,8 @@ import { formatStatusDetails } from '../../../../core/features/status/status-mes
 import { formatShortStatus } from '../../../../core/features/status/status-short-message.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { armApplication } from '../../../../sandbox/rehearsal/scenarios/armed.ts';
-import { config } from '../../messages-world.ts';
-import { loseHomeOnly, type StatusScene, statusOf } from '../../status-world.ts';
+import { TEAM_CONFIG } from '../../messages-world.ts';
+import { buildShopStatus, loseHomeOnly, type StatusScene } from '../../status-world.ts';
 
 const AT = '2026-11-20T23:14:10.000Z';
 const NOTHING: StatusLedgerRecords = {
@@ -29,8 +29,8 @@ const events = (...all: readonly { readonly type: EventType; readonly data: Part
   );
 
 /** As people read it, dates as their UTC fallback. */
-const read = (given: StatusScene, cfg = config): string =>
-  formatStatusDetails(statusOf(given, cfg)).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
+const read = (given: StatusScene, cfg = TEAM_CONFIG): string =>
+  formatStatusDetails(buildShopStatus(given, cfg)).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
 
 test('unchecked parts are shown as unchecked, and not as healthy', () => {
   const words = read({ records: NOTHING });
@@ -50,7 +50,7 @@ test('status shows the next drill’s due date, its scheduled date and overdue f
     { type: 'finding-closed', data: { finding: 'c', how: 'done' } },
   );
   const given = { records: { ...NOTHING, drillEvents: drills } };
-  expect(statusOf(given).drills).toEqual({
+  expect(buildShopStatus(given).drills).toEqual({
     today: '2026-11-20',
     passed: null,
     due: '2026-11-24',
@@ -61,7 +61,7 @@ test('status shows the next drill’s due date, its scheduled date and overdue f
   expect(read(given)).toContain(
     'the next is due Tuesday 24 November (in 4 days), planned for Monday 23 November; 2 findings open, 1 overdue.',
   );
-  const never = { ...config, drills: { ...config.drills, every_days: 0 } };
+  const never = { ...TEAM_CONFIG, drills: { ...TEAM_CONFIG.drills, every_days: 0 } };
   expect(read(given, never)).toContain('none is wanted');
 });
 
@@ -127,7 +127,7 @@ test('status merges identical DNS answers and names the lookups that timed out',
 
 test('status reports an application as not ready when the ledger is unreadable', () => {
   const given = { scene: { verdict: 'healthy' }, ledgerError: 'no answer in 1.9 s' } as const;
-  expect(statusOf(given).state).toBe('not-ready');
+  expect(buildShopStatus(given).state).toBe('not-ready');
   expect(read(given)).toMatch(/\n\*Muster could not read its ledger\* \(no answer in 1\.9 s\), so an operation may be/);
 });
 
@@ -146,7 +146,7 @@ test('status shows a finding that blocks only automatic failover as a warning', 
       topology: loseHomeOnly(),
       records: { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT },
     };
-    return `${formatShortStatus(statusOf(given, config), config, selfTest)}\n${read(given)}`;
+    return `${formatShortStatus(buildShopStatus(given, TEAM_CONFIG), TEAM_CONFIG, selfTest)}\n${read(given)}`;
   };
   expect(readBoth(arming)).toMatch(/Muster would not promote by itself.*a check warns: no health check/s);
   expect(readBoth(arming)).not.toMatch(/NOT (ready|READY)/);
@@ -160,10 +160,10 @@ test.each([
   [{ id: 'x', verdict: 'unknown', checks: ['kms-keys'] }, 'but blocked: the check kms-keys has no answer'],
   [{ id: 'x', verdict: 'unknown', checks: ['web-acls'] }, 'Muster promotes it by itself'],
 ] as const)('with the finding %j, the automatic failover status reads "%s"', (finding, text) => {
-  const armed = armApplication(config, 'shop');
+  const armed = armApplication(TEAM_CONFIG, 'shop');
   const findings = [{ ...finding, what: 'it is closed', fix: '', since: AT }];
   const records = { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT };
   const given: StatusScene = { scene: { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } }, records };
   expect(read(given, armed)).toContain(text);
-  expect(formatStatusList([statusOf(given, armed)]).includes('but blocked')).toBe(text.includes('but blocked'));
+  expect(formatStatusList([buildShopStatus(given, armed)]).includes('but blocked')).toBe(text.includes('but blocked'));
 });

@@ -3,10 +3,17 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import { buildStatusAnswer } from '../../../../core/features/status/answers.ts';
 import type { ApplicationStatus, SelfTestStatus } from '../../../../core/features/status/data.ts';
 import { formatRecheckedStatus, formatShortStatus } from '../../../../core/features/status/status-short-message.ts';
-import { asked, config, over, type Scene, topologyOf, underWay } from '../../messages-world.ts';
-import { loseHomeOnly, type StatusScene, statusOf } from '../../status-world.ts';
+import {
+  endedPromote,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+  type TopologyScene,
+  topologyOf,
+} from '../../messages-world.ts';
+import { buildShopStatus, loseHomeOnly, type StatusScene } from '../../status-world.ts';
 
-const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
+const HEALTHY: TopologyScene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
 const PASSED: SelfTestStatus = {
   state: 'passed',
   at: '2026-11-20T03:00:00.000Z',
@@ -15,8 +22,8 @@ const PASSED: SelfTestStatus = {
   commandAt: null,
 };
 const said = (status: ApplicationStatus, selfTest = PASSED): string =>
-  formatShortStatus(status, config, selfTest).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
-const read = (given: StatusScene = {}): string => said(statusOf(given, config));
+  formatShortStatus(status, TEAM_CONFIG, selfTest).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
+const read = (given: StatusScene = {}): string => said(buildShopStatus(given, TEAM_CONFIG));
 
 test('the short status of a healthy application has the verdict, the cost of a move, and both regions', () => {
   const lines = read({ scene: HEALTHY }).split('\n');
@@ -37,7 +44,7 @@ test('the short status starts with the outage and states the data loss once', ()
 });
 
 test('the short status names the most urgent follow-up in one extra line, and counts the others', () => {
-  const quiet = statusOf({ scene: HEALTHY }, config);
+  const quiet = buildShopStatus({ scene: HEALTHY }, TEAM_CONFIG);
   const lock = { seq: 1, by: 'bo', at: quiet.at, reason: 'the zone is being moved.' };
   const drills = {
     due: '2026-12-04',
@@ -64,7 +71,7 @@ test('the short status names the most urgent follow-up in one extra line, and co
 });
 
 test('the short status names the running operation, and where users are sent', () => {
-  const streams = underWay().pass(30);
+  const streams = runningPromote().pass(30);
   const [, second, ...rest] = read({ recent: [streams.operation()], now: streams.now }).split('\n');
   expect(second).toMatch(
     /^us-east-1 does not answer\. \*A promote is under way:\* "Promote the database" for 30 s\. Ana Souza requested it .* ago\. Users are sent to us-east-1\.$/,
@@ -72,8 +79,11 @@ test('the short status names the running operation, and where users are sent', (
   expect(rest.join('\n')).not.toContain('IS NOT FENCED');
 });
 
-const away = (scene: Scene): ApplicationStatus => ({
-  ...statusOf({ scene: { ...scene, writer: 'standby', traffic: 'standby' }, recent: [over().operation()] }, config),
+const away = (scene: TopologyScene): ApplicationStatus => ({
+  ...buildShopStatus(
+    { scene: { ...scene, writer: 'standby', traffic: 'standby' }, recent: [endedPromote().operation()] },
+    TEAM_CONFIG,
+  ),
   users: { canWrite: 'all', regions: ['us-west-2'], outageSince: null },
 });
 
@@ -87,12 +97,15 @@ test('after a forced move the short status has four lines: the users, home, the 
 });
 
 test('the short status says that a moved application serves users only if that was observed', () => {
-  const words = read({ topology: topologyOf({ writer: 'standby', traffic: 'standby' }), recent: [over().operation()] });
+  const words = read({
+    topology: topologyOf({ writer: 'standby', traffic: 'standby' }),
+    recent: [endedPromote().operation()],
+  });
   expect(words).toMatch(/^\*Muster cannot tell whether shop serves users\.\*\n.*shop was moved to us-west-2/);
 });
 
 test('a status recheck repeats only the verdict and the cost of a promote', () => {
-  const lost = statusOf({ topology: loseHomeOnly() }, config);
+  const lost = buildShopStatus({ topology: loseHomeOnly() }, TEAM_CONFIG);
   expect(formatRecheckedStatus(lost, { ...lost, home: { ...lost.home, isUnconfirmed: true } })).toMatch(
     /^Checked again\. us-east-1 does not answer\. \*shop is ready to promote to us-west-2\.\*\n\*If you promote now:\* at most [^\n]*$/,
   );
@@ -101,7 +114,7 @@ test('a status recheck repeats only the verdict and the cost of a promote', () =
 const answer = (status: ApplicationStatus, earlier?: ApplicationStatus) =>
   buildStatusAnswer(
     { at: status.at, applications: [status], selfTest: PASSED },
-    config,
+    TEAM_CONFIG,
     { wantsDetails: false, page: undefined, groupName: undefined },
     earlier,
   );
@@ -113,9 +126,9 @@ test('after a failover, a status recheck is posted only if the home region’s s
 });
 
 test.each<[string, () => ApplicationStatus, string]>([
-  ['a lost home', () => statusOf({}, config), 'Open promote ...'],
-  ['a quiet day', () => statusOf({ scene: HEALTHY }, config), 'Details'],
-  ['a move under way', () => statusOf({ recent: [underWay().operation()] }, config), 'Details'],
+  ['a lost home', () => buildShopStatus({}, TEAM_CONFIG), 'Open promote ...'],
+  ['a quiet day', () => buildShopStatus({ scene: HEALTHY }, TEAM_CONFIG), 'Details'],
+  ['a move under way', () => buildShopStatus({ recent: [runningPromote().operation()] }, TEAM_CONFIG), 'Details'],
   ['a lost home that users have left', () => away({}), 'Details'],
   ['a home that is back', () => away(HEALTHY), 'Open failback ...'],
 ])('status offers the appropriate first button for %s', (_, getStatus, label) => {
@@ -129,27 +142,27 @@ test('status shows the age of an outdated replication lag measurement', () => {
 });
 
 function reprotect(region: string): Operation {
-  const operation = asked().operation();
+  const operation = requestedPromote().operation();
   const database = { method: 'none', targetArn: 'new', writerArn: 'writer', rebuild: { stale: null } } as const;
   return { ...operation, plan: { ...operation.plan, kind: 'reprotect', from: region, to: region, database } };
 }
 
 test('during a reprotect, the status offers a promote only if home is lost', () => {
   const recent = [reprotect('us-west-2')];
-  const lost = statusOf({ recent, topology: loseHomeOnly() }, config);
+  const lost = buildShopStatus({ recent, topology: loseHomeOnly() }, TEAM_CONFIG);
   expect(said(lost)).toMatch(
     /A reprotect is under way.* is ready to promote.* ends the reprotect\..*If you promote now/s,
   );
   expect(lost.says).toContain('ready to promote');
   expect(answer(lost).buttons?.[0]?.text.text).toBe('Open promote ...');
-  const quiet = statusOf({ recent, scene: HEALTHY }, config);
+  const quiet = buildShopStatus({ recent, scene: HEALTHY }, TEAM_CONFIG);
   expect(said(quiet)).not.toContain('promote');
   expect(answer(quiet).buttons?.[0]?.text.text).toBe('Open the request ...');
 });
 
 test('status still shows an application as failed over while its home database is rebuilt', () => {
   const scene = { ...HEALTHY, writer: 'standby', traffic: 'standby' } as const;
-  const status = statusOf({ scene, recent: [reprotect('us-east-1'), over().operation()] }, config);
+  const status = buildShopStatus({ scene, recent: [reprotect('us-east-1'), endedPromote().operation()] }, TEAM_CONFIG);
   expect(status.awaySince).toBe(away(HEALTHY).awaySince);
   expect(said(status)).toContain('*Until the failback:*');
   expect(said(status)).not.toContain('/dr failback');
@@ -160,7 +173,7 @@ test('without home and the Route 53 API, a plain record is not ready, and a fail
     /NOT ready to promote:\* Users could not follow.*You can still promote(?!.*could not follow)/s,
   );
 
-  const pair = structuredClone(config);
+  const pair = structuredClone(TEAM_CONFIG);
   Object.assign(pair.applications['shop']?.traffic ?? {}, { routing: 'failover' });
-  expect(said(statusOf({}, pair))).toMatch(/shop is ready to promote.*Only a health check can move users/s);
+  expect(said(buildShopStatus({}, pair))).toMatch(/shop is ready to promote.*Only a health check can move users/s);
 });

@@ -8,16 +8,16 @@ import {
 import { type EntranceAnswer, updateEntrance } from '../../../../core/features/watch/entrances.ts';
 import { judgeUsers, NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import type { EntranceHealth } from '../../../../core/plan/health/entrance-health.ts';
-import { later, shop } from '../../fixture.ts';
+import { getShop, timeAt } from '../../fixture.ts';
 
-const app: ApplicationConfig = { ...shop(), services: [] };
+const app: ApplicationConfig = { ...getShop(), services: [] };
 
 /** Each run is `USERS STANDBY`, and perhaps `down` or `away`. Returns the last state of both places. */
 function play(runs: string, entrance = app): string {
   const toAnswer = (kind: string | undefined) => ({ kind, detail: '' }) as EntranceAnswer;
   const health = runs.split(', ').reduce<readonly EntranceHealth[]>((earlier, run) => {
     const [users, standby, where] = run.split(' ');
-    const situation = { at: later(0), isDown: where === 'down', isAtHome: where !== 'away' };
+    const situation = { at: timeAt(0), isDown: where === 'down', isAtHome: where !== 'away' };
     return updateEntrance(entrance, { users: toAnswer(users), standby: toAnswer(standby) }, earlier, situation);
   }, []);
   return health.map(({ state }) => state).join(' ');
@@ -55,14 +55,14 @@ const FAILURE: EntranceHealth = {
   place: 'users',
   state: 'fails',
   detail: 'HTTP 503',
-  since: later(0),
+  since: timeAt(0),
   hasPassed: true,
   isReported: false,
 };
 const listNews = (changes: readonly Partial<EntranceHealth>[], now_s: number, region = app.home) =>
   chooseEntranceNews(
     changes.flatMap((change, nth) =>
-      listEntranceChanges(`app${nth}`, app, [{ ...FAILURE, ...change }], region, later(now_s)),
+      listEntranceChanges(`app${nth}`, app, [{ ...FAILURE, ...change }], region, timeAt(now_s)),
     ),
   );
 
@@ -72,7 +72,7 @@ test('a failure is due in its fourth run, and its end in the tenth', () => {
 });
 
 test('a due failure takes those of the next run along, but no short deployment', () => {
-  expect(listNews([{}, { since: later(60) }, { since: later(120) }], 180)).toHaveLength(2);
+  expect(listNews([{}, { since: timeAt(60) }, { since: timeAt(120) }], 180)).toHaveLength(2);
 });
 
 test('the standby has no message of its own while it has the users', () => {
@@ -92,8 +92,8 @@ test('200 failures take one line', () => {
 
 test('views date a failure by its own record, and keep their doubt about the main entrance', () => {
   const users = judgeUsers(
-    { at: later(-600), canWrite: 'unknown', regions: [], routedTo: [], writer: null },
+    { at: timeAt(-600), canWrite: 'unknown', regions: [], routedTo: [], writer: null },
     { ...NO_FINDINGS, entrances: [FAILURE] },
   );
-  expect(users).toMatchObject({ at: later(0), writeDoubt: 'the main entrance is not confirmed' });
+  expect(users).toMatchObject({ at: timeAt(0), writeDoubt: 'the main entrance is not confirmed' });
 });

@@ -8,46 +8,46 @@ import { formatListReply, hasNewApprovers, renderAlert } from '../../../../core/
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { readRowClaims } from '../../../../sandbox/explorer/rules/claims.ts';
 import {
-  approvals,
-  approvedBy,
-  end,
-  fenceStep,
-  noReturn,
-  operationWith,
+  APPROVING_VOTES,
+  approvedAt,
+  buildOperation,
+  fenceStepDone,
+  noReturnAt,
+  operationEnded,
 } from '../../../lambdas/reconciler/operations.ts';
-import { config, later, shop } from '../../fixture.ts';
-import { buttonsOf, readable } from '../../messages-text.ts';
-import { HOME, placementOf } from '../../placements.ts';
+import { buildTestConfig, getShop, timeAt } from '../../fixture.ts';
+import { buttonsOf, renderAsText } from '../../messages-text.ts';
+import { buildPlacement, HOME } from '../../placements.ts';
 
-const [CONFIG, APP] = [config(), shop()];
+const [CONFIG, APP] = [buildTestConfig(), getShop()];
 const DOWN: AvailabilityChange = {
   service: 'not-served',
   was: 'served',
-  since: later(0),
+  since: timeAt(0),
   looked: '',
-  ...collectWatchEvidence(placementOf({ home: 'lost' }), APP, HOME),
+  ...collectWatchEvidence(buildPlacement({ home: 'lost' }), APP, HOME),
 };
 const toMember = (name: string, change: Partial<AvailabilityChange> = {}): AlertMember => ({
   name,
   app: APP,
   event: { ...DOWN, ...change },
 });
-const toProgress = (...events: Parameters<typeof operationWith>) =>
-  describeProgress(operationWith(...events), CONFIG, later(100));
+const toProgress = (...events: Parameters<typeof buildOperation>) =>
+  describeProgress(buildOperation(...events), CONFIG, timeAt(100));
 const listLabels = (...input: Parameters<typeof renderAlert>) =>
   buttonsOf(renderAlert(...input)).map(({ text }) => text.text);
-const BEGUN = [...approvedBy(60), fenceStep('fenced', 70)];
+const BEGUN = [...approvedAt(60), fenceStepDone('fenced', 70)];
 
 test.each([
   ['Ana Souza has requested the move to us-west-2', toProgress(), ['Approve ...']],
-  ['Moving to us-west-2', toProgress(BEGUN, approvals), []],
-  ['Moved to us-west-2. Muster has NOT verified', toProgress([...BEGUN, end('succeeded', 90)]), []],
-  ['was declined', toProgress([end('declined', 90)]), ['Open promote ...']],
-  ['was not approved in time', toProgress([end('expired', 90)]), ['Open promote ...']],
-  ['was aborted', toProgress([...BEGUN, end('aborted', 90)]), ['Open promote ...']],
+  ['Moving to us-west-2', toProgress(BEGUN, APPROVING_VOTES), []],
+  ['Moved to us-west-2. Muster has NOT verified', toProgress([...BEGUN, operationEnded('succeeded', 90)]), []],
+  ['was declined', toProgress([operationEnded('declined', 90)]), ['Open promote ...']],
+  ['was not approved in time', toProgress([operationEnded('expired', 90)]), ['Open promote ...']],
+  ['was aborted', toProgress([...BEGUN, operationEnded('aborted', 90)]), ['Open promote ...']],
   [
     'has failed after its point of no return',
-    toProgress([...BEGUN, noReturn(80), end('failed', 90)]),
+    toProgress([...BEGUN, noReturnAt(80), operationEnded('failed', 90)]),
     ['Open promote ...'],
   ],
 ])('an outage alert shows the progress of the failover: %s', (sentence, progress, labels) => {
@@ -65,10 +65,10 @@ test('an alert that advises against a move keeps that advice, and offers no appr
 });
 
 test('an alert ignores moves that ended before the outage or were requested after the recovery', () => {
-  const operation = operationWith([end('declined', 90)]);
-  expect(isAnsweredBy({ ...toMember('shop'), recordedAt: later(0) }, operation)).toBe(true);
-  expect(isAnsweredBy({ ...toMember('shop'), recordedAt: later(91) }, operation)).toBe(false);
-  expect(isAnsweredBy({ ...toMember('shop', { service: 'served' }), recordedAt: later(0) }, operation)).toBe(false);
+  const operation = buildOperation([operationEnded('declined', 90)]);
+  expect(isAnsweredBy({ ...toMember('shop'), recordedAt: timeAt(0) }, operation)).toBe(true);
+  expect(isAnsweredBy({ ...toMember('shop'), recordedAt: timeAt(91) }, operation)).toBe(false);
+  expect(isAnsweredBy({ ...toMember('shop', { service: 'served' }), recordedAt: timeAt(0) }, operation)).toBe(false);
 });
 
 test('only outages in the same region are combined into one alert', () => {
@@ -84,10 +84,10 @@ test('a region’s alert has a row for each state, and buttons only where a move
     toMember('pay', { dataAdvice: 'There is NO STANDBY to move to.' }),
     { ...toMember('wiki', { service: 'served', fails: [] }), worstChange: DOWN },
     { ...toMember('mail'), progress: toProgress() },
-    { ...toMember('auth'), progress: toProgress(BEGUN, approvals) },
+    { ...toMember('auth'), progress: toProgress(BEGUN, APPROVING_VOTES) },
   ];
   const groups = { store: [['shop', 'cart']], office: [['pay', 'wiki']] };
-  expect(readable(renderAlert({ ...CONFIG, groups }, members))).toMatchInlineSnapshot(`
+  expect(renderAsText(renderAlert({ ...CONFIG, groups }, members))).toMatchInlineSnapshot(`
     "*Outage of 6 applications in us-east-1,* first seen at 23:14 UTC.
     <@U0ANA> <@U0BO> <@U0CHEN>
     *Down:* cart, shop
@@ -117,7 +117,7 @@ test.each([1, 100])(
     const members = names.map((name, index) => ({ ...toMember(name), armedLine: `Reason ${index % stateCount}.` }));
     const message = renderAlert({ ...CONFIG, groups }, members);
     expect(message.blocks.length).toBeLessThanOrEqual(SLACK_LIMITS.messageBlocks);
-    expect(names.filter((name) => !readable(message).includes(name))).toEqual([]);
+    expect(names.filter((name) => !renderAsText(message).includes(name))).toEqual([]);
   },
 );
 
@@ -130,18 +130,18 @@ test('an application that joins a region’s alert notifies its approvers, unles
   const teams = { ...CONFIG, applications };
   expect(hasNewApprovers(teams, [toMember('pay')], [toMember('shop')])).toBe(true);
   expect(hasNewApprovers(teams, [toMember('pay')], [toMember('wiki')])).toBe(false);
-  expect(formatListReply(teams, [toMember('pay')], { channel: 'C1', ts: '1.2' }, later(0))).toMatch(
+  expect(formatListReply(teams, [toMember('pay')], { channel: 'C1', ts: '1.2' }, timeAt(0))).toMatch(
     /^<@U0BO> <@U0CHEN> \*Down:\* pay\./,
   );
 });
 
 test('readRowClaims extracts each application’s availability from a region-wide alert', () => {
-  const toUsers = (scene: Parameters<typeof placementOf>[0]) => summarizeUsers(placementOf(scene));
+  const toUsers = (scene: Parameters<typeof buildPlacement>[0]) => summarizeUsers(buildPlacement(scene));
   const users = toUsers({ home: 'lost' });
   const { blocks } = renderAlert(CONFIG, [
     toMember('shop', { users }),
     toMember('shop-2', { service: 'served', users: toUsers({}) }),
-    { ...toMember('pay', { users }), progress: toProgress(BEGUN, approvals) },
+    { ...toMember('pay', { users }), progress: toProgress(BEGUN, APPROVING_VOTES) },
   ]);
   const read = (name: string) => readRowClaims(JSON.parse(JSON.stringify(blocks)), name)?.users?.canWrite;
   expect(['shop', 'shop-2', 'pay', 'users'].map(read)).toEqual(['none', 'all', 'none', undefined]);
@@ -154,17 +154,17 @@ test('a region-wide alert uses a generic headline once the original failures are
 
 test.each([
   [BEGUN, false],
-  [[...BEGUN, end('aborted', 90)], true],
-  [[...BEGUN, noReturn(80), end('succeeded', 90)], false],
-  [[...BEGUN, noReturn(80), end('failed', 90)], false],
+  [[...BEGUN, operationEnded('aborted', 90)], true],
+  [[...BEGUN, noReturnAt(80), operationEnded('succeeded', 90)], false],
+  [[...BEGUN, noReturnAt(80), operationEnded('failed', 90)], false],
 ])('an alert advises no put-back that is open or in force (%#)', (events, isAdvised) => {
-  const operation = operationWith(events, approvals);
+  const operation = buildOperation(events, APPROVING_VOTES);
   const plan = {
     ...operation.plan,
     kind: 'put-back',
     rotation: { isOut: false, region: APP.standby, healthCheckId: 'c' },
   } as const;
-  const progress = describeProgress({ ...operation, plan }, CONFIG, later(100));
+  const progress = describeProgress({ ...operation, plan }, CONFIG, timeAt(100));
   const member = { ...toMember('shop', { service: 'served', was: 'not-served', isStandbyOut: true }), progress };
   expect(JSON.stringify(renderAlert(CONFIG, [member])).includes('/dr put-back')).toBe(isAdvised);
 });
@@ -176,7 +176,7 @@ test('an alert about an idle standby advises no promote once one is requested', 
 });
 
 test('a row that shows the move of several applications claims nothing of their users', () => {
-  const users = summarizeUsers(placementOf({ home: 'lost' }));
+  const users = summarizeUsers(buildPlacement({ home: 'lost' }));
   const toClaims = (progress: AlertMember['progress']) =>
     JSON.stringify(
       renderAlert(
@@ -185,11 +185,11 @@ test('a row that shows the move of several applications claims nothing of their 
       ).blocks,
     );
   expect(toClaims(undefined)).toContain('canWrite');
-  expect(toClaims(toProgress(BEGUN, approvals))).not.toContain('canWrite');
+  expect(toClaims(toProgress(BEGUN, APPROVING_VOTES))).not.toContain('canWrite');
 });
 
 test('a row of recovered applications claims only regions that hold for all of them', () => {
-  const users = summarizeUsers(placementOf());
+  const users = summarizeUsers(buildPlacement());
   const readRegions = (regions: readonly string[]) => {
     const { blocks } = renderAlert(CONFIG, [
       toMember('blog', { service: 'served', users }),

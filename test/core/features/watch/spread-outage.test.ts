@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { findOutageSpreadToAllUsers } from '../../../../core/features/watch/spread-outage.ts';
-import { later, shop } from '../../fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { getShop, timeAt } from '../../fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 
-const DOWN: Scene = { home: 'lost' };
-const PARTIAL: Scene = { dns: [HOME, STANDBY] };
-const find = (scenes: readonly Scene[], reported: object = {}, isPosted = true) =>
+const DOWN: PlacementScene = { home: 'lost' };
+const PARTIAL: PlacementScene = { dns: [HOME, STANDBY] };
+const find = (scenes: readonly PlacementScene[], reported: object = {}, isPosted = true) =>
   findOutageSpreadToAllUsers(
     [
       {
@@ -15,8 +15,11 @@ const find = (scenes: readonly Scene[], reported: object = {}, isPosted = true) 
       },
       ...(isPosted ? [{ type: 'watch-told' }] : []),
     ] as LedgerEvent[],
-    scenes.map((scene, index) => ({ placement: placementOf({ ...scene, seconds: 100 + 10 * index }), lostSince: {} })),
-    shop(),
+    scenes.map((scene, index) => ({
+      placement: buildPlacement({ ...scene, seconds: 100 + 10 * index }),
+      lostSince: {},
+    })),
+    getShop(),
     HOME,
   );
 
@@ -25,7 +28,7 @@ test('a partial outage that spreads to all users is reported after five checks',
   const change = find([DOWN, DOWN, DOWN, DOWN, DOWN]);
   expect(change).toMatchObject({
     service: 'not-served',
-    since: later(100),
+    since: timeAt(100),
     users: { canWrite: 'none' },
     isLasting: true,
   });

@@ -8,20 +8,20 @@ import {
   renderWatchMessage,
 } from '../../../../core/features/watch/watch-message.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
-import { config, later, shop } from '../../fixture.ts';
-import { readable } from '../../messages-text.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { buildTestConfig, getShop, timeAt } from '../../fixture.ts';
+import { renderAsText } from '../../messages-text.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 
-const toChange = (service: Availability, scene: Scene): AvailabilityChange => ({
+const toChange = (service: Availability, scene: PlacementScene): AvailabilityChange => ({
   service,
   was: service === 'served' ? 'not-served' : 'served',
-  since: later(0),
+  since: timeAt(0),
   looked: '',
-  ...collectWatchEvidence(placementOf(scene), shop(), HOME),
+  ...collectWatchEvidence(buildPlacement(scene), getShop(), HOME),
 });
 
 const listEvidenceLines = (change: AvailabilityChange, worstChange?: AvailabilityChange): readonly string[] =>
-  readable(renderWatchMessage(config(), 'shop', shop(), change, worstChange))
+  renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), change, worstChange))
     .split('\n')
     .filter((line) => /^\*(Failed|Works|Before):/.test(line));
 
@@ -69,7 +69,7 @@ test.each(['not-served', 'at-risk'] as const)(
   },
 );
 
-test.each<[Scene, string]>([
+test.each<[PlacementScene, string]>([
   [{ dns: [STANDBY], writer: STANDBY, standby: 'lost' }, 'failback'],
   [{ dns: [HOME], writer: STANDBY, standby: 'failing' }, 'failback'],
   [{ dns: [HOME], writer: STANDBY }, 'promote'],
@@ -77,18 +77,18 @@ test.each<[Scene, string]>([
   [{ dns: [HOME], writer: 'none', home: 'lost' }, 'promote'],
   [{ dns: [HOME], writer: STANDBY, home: 'lost' }, 'promote'],
 ])('after a promote, an alert about %j advises a %s', (scene, move) => {
-  const placement = placementOf(scene);
-  const evidence = collectWatchEvidence(placement, shop(), STANDBY);
+  const placement = buildPlacement(scene);
+  const evidence = collectWatchEvidence(placement, getShop(), STANDBY);
   const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
-  const text = readable(renderWatchMessage(config(), 'shop', shop(), change));
+  const text = renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), change));
   expect([text.includes('Open promote'), text.includes('/dr failback')]).toEqual([
     move === 'promote',
     move === 'failback',
   ]);
-  expect(formatOutagePagerText('shop', change, shop())).toContain(`/dr ${move} shop`);
+  expect(formatOutagePagerText('shop', change, getShop())).toContain(`/dr ${move} shop`);
 });
 
-test.each<[string, Scene, string]>([
+test.each<[string, PlacementScene, string]>([
   [STANDBY, { dns: [HOME, STANDBY], writer: STANDBY, home: 'lost' }, HOME],
   [STANDBY, { dns: [STANDBY], writer: STANDBY, standby: 'failing', home: 'lost' }, HOME],
   [STANDBY, { dns: [STANDBY], writer: STANDBY, standby: 'failing', home: 'api-silent' }, HOME],
@@ -96,11 +96,11 @@ test.each<[string, Scene, string]>([
 ])(
   'for an application in %s with the state %j, alerts advise against moving to unreachable %s',
   (intendedRegion, scene, silentRegion) => {
-    const placement = placementOf(scene);
-    const evidence = collectWatchEvidence(placement, shop(), intendedRegion);
+    const placement = buildPlacement(scene);
+    const evidence = collectWatchEvidence(placement, getShop(), intendedRegion);
     const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
-    const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
-    const page = formatOutagePagerText('shop', change, shop()) + formatGroupPagerLine('all', change, shop());
+    const alert = renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), change));
+    const page = formatOutagePagerText('shop', change, getShop()) + formatGroupPagerLine('all', change, getShop());
     for (const text of [alert, page]) {
       expect(text).toContain(`Do not move shop to ${silentRegion} now: it does not answer.`);
       expect(text).not.toMatch(/promote|failback/);
@@ -112,7 +112,7 @@ test.each(['silent', 'api-silent'] as const)(
   'the alert keeps the promote button if part of the standby answers (%s)',
   (standby) => {
     const change = toChange('not-served', { home: 'lost', standby });
-    expect(readable(renderWatchMessage(config(), 'shop', shop(), change))).toContain('Open promote');
+    expect(renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), change))).toContain('Open promote');
   },
 );
 
@@ -120,20 +120,20 @@ test.each<['ok' | 'failing', boolean]>([
   ['ok', false],
   ['failing', true],
 ])('if DNS leads to neither region and the standby is %s, the alert advises a failback: %s', (standby, isAdvised) => {
-  const scene: Scene = { dns: [], users: 'silent', writer: STANDBY, standby };
-  const placement = placementOf(scene);
-  const evidence = collectWatchEvidence(placement, shop(), STANDBY);
+  const scene: PlacementScene = { dns: [], users: 'silent', writer: STANDBY, standby };
+  const placement = buildPlacement(scene);
+  const evidence = collectWatchEvidence(placement, getShop(), STANDBY);
   const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
-  const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
-  for (const text of [alert, formatOutagePagerText('shop', change, shop())]) {
+  const alert = renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), change));
+  for (const text of [alert, formatOutagePagerText('shop', change, getShop())]) {
     expect([text.includes('/dr failback'), text.includes('Check the routing')]).toEqual([isAdvised, !isAdvised]);
   }
 });
 
 test('an older event advises a failback when the standby’s load balancer was not confirmed healthy', () => {
-  const scene: Scene = { dns: [], users: 'silent', writer: STANDBY };
-  const placement = placementOf(scene);
-  const evidence = collectWatchEvidence(placement, shop(), STANDBY);
+  const scene: PlacementScene = { dns: [], users: 'silent', writer: STANDBY };
+  const placement = buildPlacement(scene);
+  const evidence = collectWatchEvidence(placement, getShop(), STANDBY);
   const works = evidence.works.filter((probe) => !probe.startsWith('application'));
   const { probeFacts: _, ...change } = {
     ...toChange('not-served', scene),
@@ -141,19 +141,19 @@ test('an older event advises a failback when the standby’s load balancer was n
     works,
     users: summarizeUsers(placement),
   };
-  expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
+  expect(formatOutagePagerText('shop', change, getShop())).toContain('/dr failback shop');
 });
 
 test('a partial outage alert says that only some users can write, although the last check passed', () => {
-  const change = { ...toChange('at-risk', {}), users: summarizeUsers(placementOf()), isPartial: true } as const;
-  const { blocks } = renderWatchMessage(config(), 'shop', shop(), change);
+  const change = { ...toChange('at-risk', {}), users: summarizeUsers(buildPlacement()), isPartial: true } as const;
+  const { blocks } = renderWatchMessage(buildTestConfig(), 'shop', getShop(), change);
   expect(readMessageClaims(blocks).users?.canWrite).toBe('some');
 });
 
 test('an alert groups failed checks by result, ignoring their different timeouts', () => {
   const silent = ['RDS', 'ECS (web)', 'ECS (orders)'].map((part) => `${part} in ${HOME}: no answer in 3 s`);
   const fails = ['users at shop.example.com: HTTP 503', 'application at a.example.com: no answer', ...silent];
-  expect(readable(renderWatchMessage(config(), 'shop', shop(), { ...partlyDown, fails, works: [] }))).toContain(
-    '*Failed:*\n• users: HTTP 503\n• application, RDS, ECS (web, orders): no answer\n',
-  );
+  expect(
+    renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), { ...partlyDown, fails, works: [] })),
+  ).toContain('*Failed:*\n• users: HTTP 503\n• application, RDS, ECS (web, orders): no answer\n');
 });

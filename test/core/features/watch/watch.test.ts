@@ -16,13 +16,13 @@ import {
   getBelievedAvailability,
 } from '../../../../core/features/watch/notifications.ts';
 import { findDetectedOutage } from '../../../../core/steps/report/detected-outage.ts';
-import { config, shop } from '../../fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { buildTestConfig, getShop } from '../../fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 
 const AWAY = { dns: [STANDBY], writer: STANDBY };
 
 test('a detached standby is reported as broken replication, not as failing writes', () => {
-  const listFailures = (scene: Scene) => collectWatchEvidence(placementOf(scene), shop(), HOME).fails;
+  const listFailures = (scene: PlacementScene) => collectWatchEvidence(buildPlacement(scene), getShop(), HOME).fails;
   expect(listFailures({ writer: STANDBY, oldRegion: HOME })).toEqual([
     `replication in ${HOME}: the database in ${STANDBY} is detached and gets none of the writes`,
   ]);
@@ -30,17 +30,17 @@ test('a detached standby is reported as broken replication, not as failing write
 });
 
 describe('inconclusive availability checks', () => {
-  const DOWN: Scene = { home: 'lost', dns: [STANDBY] };
-  const UNKNOWN: Scene = { ...DOWN, writer: 'unknown' };
+  const DOWN: PlacementScene = { home: 'lost', dns: [STANDBY] };
+  const UNKNOWN: PlacementScene = { ...DOWN, writer: 'unknown' };
   /** The earlier run was a minute before. */
-  function evaluateLast(earlier: Scene, run: readonly Scene[]): Availability | undefined {
+  function evaluateLast(earlier: PlacementScene, run: readonly PlacementScene[]): Availability | undefined {
     const records: RecordedPlacement[] = [];
     const scenes = [{ ...earlier, seconds: 0 }, ...run.map((scene, index) => ({ ...scene, seconds: 60 + 10 * index }))];
-    for (const scene of scenes) records.push(createNextPlacementRecord(records.at(-1), placementOf(scene)));
-    return evaluateSamples(records.slice(1), shop(), HOME, 'served').at(-1);
+    for (const scene of scenes) records.push(createNextPlacementRecord(records.at(-1), buildPlacement(scene)));
+    return evaluateSamples(records.slice(1), getShop(), HOME, 'served').at(-1);
   }
 
-  test.each<[string, Availability | undefined, Scene, Scene[]]>([
+  test.each<[string, Availability | undefined, PlacementScene, PlacementScene[]]>([
     ['does not interrupt an outage that two runs have found', 'not-served', DOWN, [DOWN, UNKNOWN]],
     ['does not confirm an outage that has just begun', 'served', {}, [DOWN, UNKNOWN]],
     ['asks for another check if an earlier run found an outage', undefined, DOWN, [UNKNOWN, UNKNOWN]],
@@ -55,7 +55,7 @@ describe('inconclusive availability checks', () => {
 });
 
 describe('evaluateAvailability', () => {
-  test.each<[string, Availability | undefined, Scene, string]>([
+  test.each<[string, Availability | undefined, PlacementScene, string]>([
     ['that all is well', 'served', {}, HOME],
     ['no result when an API is throttled', undefined, { home: 'api-throttled' }, HOME],
     ['that a silent API is a risk', 'at-risk', { home: 'api-silent' }, HOME],
@@ -79,12 +79,12 @@ describe('evaluateAvailability', () => {
     ['that the standby fails its users', 'not-served', { ...AWAY, standby: 'failing' }, STANDBY],
     ['nothing if no resolver answers', undefined, { dns: 'unknown' }, HOME],
   ])('a single availability check shows %s', (_, service, scene, region) => {
-    expect(evaluateAvailability(placementOf(scene), shop(), region)).toBe(service);
+    expect(evaluateAvailability(buildPlacement(scene), getShop(), region)).toBe(service);
   });
 });
 
 test('an incoming alarm or incident matches only the applications that it is configured for', () => {
-  const fleet = config();
+  const fleet = buildTestConfig();
   const { shop, blog } = fleet.applications;
   if (shop === undefined || blog === undefined) throw new Error('both are there');
   const named = { ...fleet, applications: { shop: { ...shop, alarms: ['shop-5xx'] }, blog } };

@@ -4,8 +4,8 @@ import type { RecordedPlacement } from '../../../../core/engine/watch/placement-
 import { MAX_WATCH_SAMPLES } from '../../../../core/features/watch/debounce.ts';
 import { decideChange, getWatchFacts } from '../../../../core/features/watch/decide.ts';
 import { findLastingWriteFailure, findWriteChange } from '../../../../core/features/watch/write-change.ts';
-import { later, shop } from '../../fixture.ts';
-import { HOME, placementOf, type Scene } from '../../placements.ts';
+import { getShop, timeAt } from '../../fixture.ts';
+import { buildPlacement, HOME, type PlacementScene } from '../../placements.ts';
 
 const WARNING = { writeWarning: 'HTTP 500' };
 
@@ -13,14 +13,14 @@ const buildAlert = (change: object = {}): readonly LedgerEvent[] =>
   [
     {
       type: 'service-changed',
-      at: later(0),
-      data: { service: 'at-risk', was: 'served', since: later(0), users: { canWrite: 'all', ...WARNING }, ...change },
+      at: timeAt(0),
+      data: { service: 'at-risk', was: 'served', since: timeAt(0), users: { canWrite: 'all', ...WARNING }, ...change },
     },
-    { type: 'watch-told', at: later(0) },
+    { type: 'watch-told', at: timeAt(0) },
   ] as LedgerEvent[];
 
-const buildSample = (scene: Scene = {}, warning: object = WARNING): RecordedPlacement => ({
-  placement: { ...placementOf({ seconds: 180, ...scene }), ...warning },
+const buildSample = (scene: PlacementScene = {}, warning: object = WARNING): RecordedPlacement => ({
+  placement: { ...buildPlacement({ seconds: 180, ...scene }), ...warning },
   lostSince: {},
 });
 
@@ -29,18 +29,18 @@ const OTHER_RISK = buildSample({ home: 'failing', users: 'ok' }, {});
 
 test('test writes that have failed for three minutes become urgent, unless the application is muted', () => {
   const sample = buildSample();
-  const facts = getWatchFacts(shop(), buildAlert(), sample.placement, {
+  const facts = getWatchFacts(getShop(), buildAlert(), sample.placement, {
     intendedRegion: HOME,
     isMoveAffectingUsers: false,
   });
-  const mute = { by: 'ana', at: later(0), until: later(900), reason: 'a migration' };
+  const mute = { by: 'ana', at: timeAt(0), until: timeAt(900), reason: 'a migration' };
 
   const [unmuted, muted] = [undefined, mute].map((mute) =>
     decideChange(facts, { changeInRun: undefined, recordedFailures: [], maintenance: { hasLostRegion: false, mute } }, [
       sample,
     ]),
   );
-  expect(unmuted).toMatchObject({ isLasting: true, since: later(0), users: WARNING });
+  expect(unmuted).toMatchObject({ isLasting: true, since: timeAt(0), users: WARNING });
   expect(muted).not.toHaveProperty('isLasting');
 });
 
@@ -51,13 +51,13 @@ test.each([
   ['once they pass, although another risk remains', buildAlert(), OTHER_RISK],
   ['in place of an outage', buildAlert(), buildSample({ home: 'lost' })],
 ])('test writes do not become urgent %s', (_, history, sample) => {
-  expect(findLastingWriteFailure(history, [sample], shop(), HOME)).toBeUndefined();
+  expect(findLastingWriteFailure(history, [sample], getShop(), HOME)).toBeUndefined();
 });
 
 test('an alert about another part names failing writes only if all samples of a run agree', () => {
   const failing = Array.from({ length: MAX_WATCH_SAMPLES - 1 }, () => buildSample());
   const decide = (...last: readonly RecordedPlacement[]) =>
-    findWriteChange(OTHER_ALERT, [...failing, ...last], shop(), HOME);
+    findWriteChange(OTHER_ALERT, [...failing, ...last], getShop(), HOME);
 
   expect(decide()).toBe('again');
   expect(decide(OTHER_RISK)).toBeUndefined();

@@ -9,8 +9,8 @@ import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { getUserAccess } from '../../../../core/plan/placement/user-access.ts';
 import { WORKERS } from '../../../../sandbox/rehearsal/scenarios/workers.ts';
 import { buildShape } from '../../../sim/stories/shape.ts';
-import { planned, shop } from '../../fixture.ts';
-import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../../placements.ts';
+import { buildPlanAndFacts, getShop } from '../../fixture.ts';
+import { buildCountedPlacement, buildPlacement, HOME, STANDBY, withRegion } from '../../placements.ts';
 
 interface Options extends Partial<Evidence> {
   readonly needs?: readonly Need[];
@@ -19,13 +19,13 @@ interface Options extends Partial<Evidence> {
 
 const assess = (placement: Placement, { needs = [], needsWriter, ...evidence }: Options = {}) =>
   assessMove(
-    { ...shop(), verify: { ...shop().verify, needsWriter } },
+    { ...getShop(), verify: { ...getShop().verify, needsWriter } },
     { from: HOME, to: STANDBY, needs },
     { placement, earlier: { passedWhilePassive: [STANDBY] }, ...evidence },
   );
 const listCodes = (placement: Placement, options?: Options) =>
   assess(placement, options).objections.map(({ code }) => code);
-const { at } = placementOf();
+const { at } = buildPlacement();
 
 test.each([
   [10, 10, false],
@@ -39,16 +39,16 @@ test.each([
 ])(
   'decides whether the target is failing when %i of 10 checks pass at home and %i in the standby: %s',
   (home, standby, fails) => {
-    expect(listCodes(countedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
+    expect(listCodes(buildCountedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
   },
 );
 
 test('uses recent health checks to confirm that a partly failing target is healthier than home', () => {
   const listAfter = (home: number, standby: number) =>
-    listCodes(countedPlacement(4, 7), {
+    listCodes(buildCountedPlacement(4, 7), {
       earlier: {
         passedWhilePassive: [STANDBY],
-        placements: Array.from({ length: 5 }, () => countedPlacement(home, standby)),
+        placements: Array.from({ length: 5 }, () => buildCountedPlacement(home, standby)),
       },
     });
   expect([listAfter(4, 7), listAfter(5, 5), listAfter(4, 10)]).toEqual([[], ['target-fails'], ['target-fails']]);
@@ -61,17 +61,17 @@ test.each([
   [1, 'some'],
   [0, 'none'],
 ])('if %i of 10 health checks pass, %s of the users can write', (count, canWrite) => {
-  const access = getUserAccess(countedPlacement(count, 10, { users: 'failing' }));
+  const access = getUserAccess(buildCountedPlacement(count, 10, { users: 'failing' }));
   expect(access.known ? access.value.canWrite : undefined).toBe(canWrite);
 });
 
 test('health checks count as failed in a region that cannot reach the writer', () => {
-  expect(assess(countedPlacement(10, 10, { dns: [HOME, STANDBY] })).users).toEqual(known({ ok: 10, of: 20 }));
+  expect(assess(buildCountedPlacement(10, 10, { dns: [HOME, STANDBY] })).users).toEqual(known({ ok: 10, of: 20 }));
 });
 
 describe('a failing standby', () => {
-  const failing = countedPlacement(10, 0);
-  const behindPage = withRegion(countedPlacement(10, 10), STANDBY, { showsPage: { ...known(true), at } });
+  const failing = buildCountedPlacement(10, 0);
+  const behindPage = withRegion(buildCountedPlacement(10, 10), STANDBY, { showsPage: { ...known(true), at } });
   const withoutTasks = withRegion(failing, STANDBY, {
     services: { web: { ...known({ desired: 0, running: 0 }), at } },
   });
@@ -79,7 +79,7 @@ describe('a failing standby', () => {
   test.each<[string, Placement, Options]>([
     ['as verify.needsWriter says', failing, { needsWriter: true }],
     ['may need the writer', failing, { earlier: {} }],
-    ['only because the writer does', countedPlacement(0, 0, { home: 'database-down' }), {}],
+    ['only because the writer does', buildCountedPlacement(0, 0, { home: 'database-down' }), {}],
     ['web has no task', withoutTasks, { needsWriter: false }],
     ['no drill.host', behindPage, { needsWriter: false }],
   ])('does not object to a failing standby whose health cannot be judged: %s', (why, placement, options) => {
@@ -92,10 +92,10 @@ describe('a failing standby', () => {
 
   test('objects to a standby that recently failed while the writer was healthy', () => {
     const listAfter = (seen: Placement) =>
-      listCodes(countedPlacement(0, 0, { home: 'api-silent' }), {
+      listCodes(buildCountedPlacement(0, 0, { home: 'api-silent' }), {
         earlier: { passedWhilePassive: [STANDBY], placements: [seen] },
       });
-    expect([failing, countedPlacement(10, 10), withoutTasks].map(listAfter)).toEqual([['target-fails'], [], []]);
+    expect([failing, buildCountedPlacement(10, 10), withoutTasks].map(listAfter)).toEqual([['target-fails'], [], []]);
   });
 
   test('detects a failing standby behind a maintenance page that returns 200', () => {
@@ -119,16 +119,16 @@ describe('a failing standby', () => {
 
 test('objects to an unresponsive Route 53 API only if the move needs it to switch traffic', () => {
   const options = { needs: [{ region: HOME, api: 'route-53' }], recordSets: unknown('no answer', 'silent') } as const;
-  expect(listCodes(placementOf(), options)).toEqual(['users-cannot-follow']);
-  expect(listCodes(placementOf({ dns: [STANDBY] }), options)).toEqual([]);
-  expect(listCodes(placementOf(), { ...options, needs: [] })).toEqual([]);
-  expect(listCodes(placementOf(), { ...options, recordSets: unknown('busy', 'throttled') })).toEqual([]);
+  expect(listCodes(buildPlacement(), options)).toEqual(['users-cannot-follow']);
+  expect(listCodes(buildPlacement({ dns: [STANDBY] }), options)).toEqual([]);
+  expect(listCodes(buildPlacement(), { ...options, needs: [] })).toEqual([]);
+  expect(listCodes(buildPlacement(), { ...options, recordSets: unknown('busy', 'throttled') })).toEqual([]);
 });
 
 test('falls back to readiness’s last finding when the record sets cannot be read', () => {
   const earlier = { recordsProblem: 'no such record' };
-  expect(listCodes(placementOf(), { earlier, recordSets: unknown('no answer') })).toEqual(['records-not-movable']);
-  expect(listCodes(placementOf(), { earlier, recordSets: known([]) })).toEqual([]);
+  expect(listCodes(buildPlacement(), { earlier, recordSets: unknown('no answer') })).toEqual(['records-not-movable']);
+  expect(listCodes(buildPlacement(), { earlier, recordSets: known([]) })).toEqual([]);
 });
 
 test.each([
@@ -141,19 +141,19 @@ test.each([
   (before, now, objects) => {
     const options = {
       needs: [{ region: HOME, api: 'compute' }],
-      earlier: { placements: [placementOf({ home: before })] },
+      earlier: { placements: [buildPlacement({ home: before })] },
     } as const;
-    expect(listCodes(placementOf({ home: now }), options)).toEqual(objects ? ['needs-failing-api'] : []);
+    expect(listCodes(buildPlacement({ home: now }), options)).toEqual(objects ? ['needs-failing-api'] : []);
   },
 );
 
 test('lists the home region’s APIs that a planned move depends on', () => {
-  const { plan } = planned('healthy');
+  const { plan } = buildPlanAndFacts('healthy');
   const listHomeApis = (needs: readonly Need[]) =>
     needs.flatMap((need) => ('region' in need && need.region === HOME ? need.api : []));
-  expect(listHomeApis(listNeeds(plan, shop()))).toEqual(['rds']);
-  expect(listHomeApis(listNeeds({ ...plan, oneRegion: ['carts'] }, shop()))).toEqual(['rds', 'compute']);
-  expect(listHomeApis(listNeeds(plan, shop(), { wasForcedHome: true }))).toEqual(['rds', 'route-53']);
+  expect(listHomeApis(listNeeds(plan, getShop()))).toEqual(['rds']);
+  expect(listHomeApis(listNeeds({ ...plan, oneRegion: ['carts'] }, getShop()))).toEqual(['rds', 'compute']);
+  expect(listHomeApis(listNeeds(plan, getShop(), { wasForcedHome: true }))).toEqual(['rds', 'route-53']);
 });
 
 test('timeouts among successful health checks count as failures only after a long enough wait', () => {
@@ -170,31 +170,31 @@ test('timeouts among successful health checks count as failures only after a lon
 });
 
 test('a standby’s failed checks are not blamed on the missing writer if some checks pass', () => {
-  expect(listCodes(countedPlacement(7, 4), { earlier: {} })).toEqual(['target-fails']);
+  expect(listCodes(buildCountedPlacement(7, 4), { earlier: {} })).toEqual(['target-fails']);
 });
 
 test('objects to a move that must stop a worker whose API is failing', () => {
   const [worker] = WORKERS;
   if (worker === undefined) throw new Error('there is no worker');
-  const seen = withRegion(placementOf(), HOME, { workers: { [worker.name]: { ...unknown('HTTP 503'), at } } });
+  const seen = withRegion(buildPlacement(), HOME, { workers: { [worker.name]: { ...unknown('HTTP 503'), at } } });
   const { objections } = assessMove(
-    { ...shop(), workers: [worker] },
+    { ...getShop(), workers: [worker] },
     { from: HOME, to: STANDBY, needs: [{ region: HOME, api: 'compute' }] },
-    { placement: placementOf(), earlier: { placements: [seen, { ...seen }] } },
+    { placement: buildPlacement(), earlier: { placements: [seen, { ...seen }] } },
   );
   expect(objections).toEqual([{ code: 'needs-failing-api', says: expect.stringContaining(worker.name) }]);
 });
 
 describe('a switch driver', () => {
-  const { plan } = planned('healthy');
-  const app = buildShape(['aurora', 'ecs', 'stop', 'name', 'switch']).applications['shop'] ?? shop();
+  const { plan } = buildPlanAndFacts('healthy');
+  const app = buildShape(['aurora', 'ecs', 'stop', 'name', 'switch']).applications['shop'] ?? getShop();
   const silent = { ...unknown('no answer', 'silent'), at };
   const listSentences = (now: Partial<Placement>, before: Partial<Placement>, strategy = plan.traffic.strategy) =>
     assess(
-      { ...placementOf(), ...now },
+      { ...buildPlacement(), ...now },
       {
         needs: listNeeds({ ...plan, traffic: { ...plan.traffic, strategy } }, app),
-        earlier: { placements: [{ ...placementOf(), ...before }] },
+        earlier: { placements: [{ ...buildPlacement(), ...before }] },
       },
     ).objections.map(({ says }) => says);
 
@@ -222,11 +222,11 @@ describe('a switch driver', () => {
 
 test('a refused zone role objects only to a move home, and is not taken for an outage of Route 53', () => {
   const evidence = {
-    placement: placementOf({ dns: [HOME, STANDBY] }),
+    placement: buildPlacement({ dns: [HOME, STANDBY] }),
     recordSets: unknown('Muster may not assume it', NO_ZONE_ROLE_CODE),
   };
   const listSentences = (from: string, to: string) =>
-    assessMove(shop(), { from, to, needs: [{ api: 'route-53', region: HOME }] }, evidence).objections.map(
+    assessMove(getShop(), { from, to, needs: [{ api: 'route-53', region: HOME }] }, evidence).objections.map(
       ({ says }) => says,
     );
   expect(listSentences(HOME, STANDBY)).toEqual([]);
@@ -236,7 +236,7 @@ test('a refused zone role objects only to a move home, and is not taken for an o
 test('an outage that has ended does not make a partly failing target better than home', () => {
   const earlier = {
     passedWhilePassive: [STANDBY],
-    placements: Array.from({ length: 9 }, () => countedPlacement(0, 4)),
+    placements: Array.from({ length: 9 }, () => buildCountedPlacement(0, 4)),
   };
-  expect([10, 0].map((home) => listCodes(countedPlacement(home, 4), { earlier }))).toEqual([['target-fails'], []]);
+  expect([10, 0].map((home) => listCodes(buildCountedPlacement(home, 4), { earlier }))).toEqual([['target-fails'], []]);
 });

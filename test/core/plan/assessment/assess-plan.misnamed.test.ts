@@ -5,12 +5,12 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
 import { planFailback } from '../../../../core/plan/failback.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
-import { database, members, shop, topology } from '../../fixture.ts';
-import { moved, movedAtHome, seenForHome } from '../../way-home.ts';
+import { buildTopology, getShop, listMembers, observedDatabase } from '../../fixture.ts';
+import { buildFailbackTopology, moved, movedAtHome } from '../../way-home.ts';
 
 /** The example, with these names for its clusters. */
 function naming(home: string, standby: string): ApplicationConfig {
-  const app = shop();
+  const app = getShop();
   if (app.database.kind === 'none') throw new Error('shop has a database');
   return { ...app, database: { ...app.database, home, standby } };
 }
@@ -24,7 +24,7 @@ const atBoth = (change: Partial<DatabaseObserved>): Partial<Topology> => ({
 
 describe('cluster names that do not match their region', () => {
   test('a failback refuses swapped cluster names, and says what to correct', () => {
-    const result = planFailback('shop', EXCHANGED, seenForHome(atBoth(absent)));
+    const result = planFailback('shop', EXCHANGED, buildFailbackTopology(atBoth(absent)));
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
     if (result.ok) return;
     expect(result.failure.sentence).toMatch(/shop-usw2.*shop-use1/);
@@ -32,25 +32,29 @@ describe('cluster names that do not match their region', () => {
   });
 
   test('a failback refuses a wrong name for the home cluster', () => {
-    const seen = seenForHome({ homeDatabase: known(movedAtHome(absent)) });
+    const seen = buildFailbackTopology({ homeDatabase: known(movedAtHome(absent)) });
     const result = planFailback('shop', naming('shop-use2', 'shop-usw2'), seen);
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
   });
 
   test.each(['healthy', 'lost'] as const)('a promote from a %s home refuses swapped cluster names', (verdict) => {
-    const result = planPromote('shop', EXCHANGED, topology(verdict, { database: known(database(absent)) }));
+    const result = planPromote(
+      'shop',
+      EXCHANGED,
+      buildTopology(verdict, { database: known(observedDatabase(absent)) }),
+    );
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
     expect(result.ok ? '' : result.failure.sentence).toContain('shop-use1');
   });
 
   test('a wrong name for the home cluster does not block a promote when home is down', () => {
-    expect(planPromote('shop', naming('shop-use2', 'shop-usw2'), topology('lost')).ok).toBe(true);
+    expect(planPromote('shop', naming('shop-use2', 'shop-usw2'), buildTopology('lost')).ok).toBe(true);
   });
 
   test('the cluster name check ignores case and regions without a cluster', () => {
-    expect(planFailback('shop', naming('Shop-USE1', 'Shop-USW2'), seenForHome()).ok).toBe(true);
-    const homeOnly = known(database({ ...absent, members: members('home').slice(0, 1) }));
-    const result = planPromote('shop', shop(), topology('lost', { database: homeOnly }));
+    expect(planFailback('shop', naming('Shop-USE1', 'Shop-USW2'), buildFailbackTopology()).ok).toBe(true);
+    const homeOnly = known(observedDatabase({ ...absent, members: listMembers('home').slice(0, 1) }));
+    const result = planPromote('shop', getShop(), buildTopology('lost', { database: homeOnly }));
     expect(result).toMatchObject({ ok: false, failure: { code: 'database-unobservable' } });
   });
 });

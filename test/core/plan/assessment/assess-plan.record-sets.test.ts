@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { quoteFirstSentence } from '../../../../core/engine/format/text.ts';
 import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
-import { config, shop, topology } from '../../fixture.ts';
-import { naming } from '../../naming.ts';
+import { buildTestConfig, buildTopology, getShop } from '../../fixture.ts';
+import { textContaining } from '../../text-containing.ts';
 
 describe('several record sets of one name', () => {
-  const { blog } = config().applications;
+  const { blog } = buildTestConfig().applications;
   const several = ['a', 'b'].map((id) => ({
     name: 'blog.example.com',
     type: 'A',
@@ -14,8 +14,8 @@ describe('several record sets of one name', () => {
     setIdentifier: id,
     routing: 'multivalue answer',
   }));
-  const ask = (change: Parameters<typeof topology>[1], app = blog) =>
-    app === undefined ? undefined : planPromote('blog', app, topology('lost', change));
+  const ask = (change: Parameters<typeof buildTopology>[1], app = blog) =>
+    app === undefined ? undefined : planPromote('blog', app, buildTopology('lost', change));
 
   test('the strategy `record` refuses multivalue record sets', () => {
     expect(ask({ recordSets: known(several) })).toMatchObject({
@@ -34,7 +34,7 @@ describe('several record sets of one name', () => {
     const sets = several.map((set) => ({ ...set, routing: 'weight 1', target: 'd111111abcdef8.cloudfront.net' }));
     expect(ask({ recordSets: known(sets) })).toMatchObject({
       ok: false,
-      failure: { code: 'record-not-movable', sentence: naming('d111111abcdef8.cloudfront.net') },
+      failure: { code: 'record-not-movable', sentence: textContaining('d111111abcdef8.cloudfront.net') },
     });
   });
   test('unreadable record sets add a notice without blocking the plan', () => {
@@ -106,7 +106,7 @@ describe('several record sets of one name', () => {
     const sets = [...several, ...several.map((set) => ({ ...set, name: 'www.example.com' }))];
     expect(ask({ recordSets: known(sets) }, app)).toMatchObject({
       ok: false,
-      failure: { code: 'record-not-movable', sentence: naming('www.example.com') },
+      failure: { code: 'record-not-movable', sentence: textContaining('www.example.com') },
     });
   });
   test('the plan notes a simple record that points to neither region', () => {
@@ -123,13 +123,13 @@ describe('several record sets of one name', () => {
     const own = { name: 'blog.example.com', type: 'A', target: 'x', setIdentifier: undefined, routing: undefined };
     expect(ask({ recordSets: known([own]) }, app)).toMatchObject({
       ok: false,
-      failure: { code: 'record-not-movable', sentence: naming('blog.example.org') },
+      failure: { code: 'record-not-movable', sentence: textContaining('blog.example.org') },
     });
   });
 });
 
 describe('the traffic strategy `stop`', () => {
-  const { traffic } = shop();
+  const { traffic } = getShop();
   if (traffic.strategy !== 'stop') throw new Error('shop has another strategy');
   const set = (role: 'PRIMARY' | 'SECONDARY', change: object = {}) => ({
     name: traffic.record,
@@ -141,7 +141,7 @@ describe('the traffic strategy `stop`', () => {
     ...change,
   });
   const ask = (...sets: readonly ReturnType<typeof set>[]) =>
-    planPromote('shop', shop(), topology('lost', { recordSets: known(sets) }));
+    planPromote('shop', getShop(), buildTopology('lost', { recordSets: known(sets) }));
 
   test('the strategy `stop` accepts a failover pair with extra health check settings', () => {
     expect(ask(set('PRIMARY'), set('SECONDARY'))).toMatchObject({ ok: true });
@@ -159,19 +159,19 @@ describe('the traffic strategy `stop`', () => {
   ])('the strategy `stop` refuses %s, because the S3 flag would move no users', (_, sets, why) => {
     expect(ask(...sets)).toMatchObject({
       ok: false,
-      failure: { code: 'record-not-movable', sentence: naming(why) },
+      failure: { code: 'record-not-movable', sentence: textContaining(why) },
     });
   });
   test('the PRIMARY record must use a calculated health check when `homeCheckId` is set', () => {
-    const app = { ...shop(), traffic: { ...traffic, homeCheckId: 'own' } };
+    const app = { ...getShop(), traffic: { ...traffic, homeCheckId: 'own' } };
     const plan = (healthCheckId: string) =>
       planPromote(
         'shop',
         app,
-        topology('lost', { recordSets: known([set('PRIMARY', { healthCheckId }), set('SECONDARY')]) }),
+        buildTopology('lost', { recordSets: known([set('PRIMARY', { healthCheckId }), set('SECONDARY')]) }),
       );
     expect(plan('both').ok).toBe(true);
-    expect(plan('own')).toMatchObject({ ok: false, failure: { sentence: naming('CALCULATED') } });
+    expect(plan('own')).toMatchObject({ ok: false, failure: { sentence: textContaining('CALCULATED') } });
   });
   const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };
   test.each([
@@ -180,17 +180,17 @@ describe('the traffic strategy `stop`', () => {
     ['a PRIMARY that only the flag moves', false, undefined, /^Muster stops all tasks/],
   ])('the plan explains the effect of a `writes: one-region` table with %s', (_, evaluatesHealth, configured, says) => {
     const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
-    const { listener: _own, ...app } = { ...shop(), data };
+    const { listener: _own, ...app } = { ...getShop(), data };
     const recordSets = known([set('PRIMARY', { evaluatesHealth }), set('SECONDARY')]);
     const plan = planPromote(
       'shop',
       { ...app, ...(configured && { listener: configured }) },
-      topology('healthy', { recordSets }),
+      buildTopology('healthy', { recordSets }),
     );
     expect(plan.ok && plan.value.facts.warnings?.[0]).toMatch(says);
   });
   test('the strategy `stop` does not need the Route 53 API', () => {
-    const plan = planPromote('shop', shop(), topology('lost', { recordSets: unknown('TimeoutError') }));
+    const plan = planPromote('shop', getShop(), buildTopology('lost', { recordSets: unknown('TimeoutError') }));
     expect(plan.ok && plan.value.facts.notices.join()).not.toContain('TimeoutError');
   });
 });

@@ -5,13 +5,13 @@ import { markAsLiveDrill } from '../../../../core/plan/live-drill.ts';
 import { evaluateHomeSamples } from '../../../../core/plan/placement/home.ts';
 import { getRegionPlacement } from '../../../../core/plan/placement/placement.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
-import { database, members, shop, topology } from '../../fixture.ts';
-import { countedPlacement, placementOf, STANDBY } from '../../placements.ts';
+import { buildTopology, getShop, listMembers, observedDatabase } from '../../fixture.ts';
+import { buildCountedPlacement, buildPlacement, STANDBY } from '../../placements.ts';
 
-const app = { ...shop(), verify: { ...shop().verify, needsWriter: false } };
+const app = { ...getShop(), verify: { ...getShop().verify, needsWriter: false } };
 const plan = (verdict: 'healthy' | 'lost', change: Partial<Topology>, planned = app) =>
-  planPromote('shop', planned, { ...topology(verdict), ...change });
-const failing = countedPlacement(10, 0);
+  planPromote('shop', planned, { ...buildTopology(verdict), ...change });
+const failing = buildCountedPlacement(10, 0);
 const frontDoors = { users: failing.users, standby: { frontDoor: getRegionPlacement(failing, STANDBY).frontDoor } };
 
 test('advises against a move and refuses a live drill when the standby is failing', () => {
@@ -31,7 +31,7 @@ test('proposes a switchover but mentions a failover when only that avoids homeâ€
     'healthy',
     {
       homeServices: app.services.map(() => unknown('503')),
-      earlier: { placements: [placementOf({ home: 'api-silent' })] },
+      earlier: { placements: [buildPlacement({ home: 'api-silent' })] },
     },
     { ...app, data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' }] },
   );
@@ -43,12 +43,12 @@ test('proposes a switchover but mentions a failover when only that avoids homeâ€
 });
 
 test.each([
-  [2, database().lag, 'failover'],
-  [3, database().lag, 'switchover'],
+  [2, observedDatabase().lag, 'failover'],
+  [3, observedDatabase().lag, 'switchover'],
   [0, unknown('no data point'), 'switchover'],
 ])('with failing APIs, %i of 10 checks and the lag %j, it proposes a %s', (ok, lag, method) => {
-  const placement = countedPlacement(ok, 10);
-  const { home } = topology('healthy');
+  const placement = buildCountedPlacement(ok, 10);
+  const { home } = buildTopology('healthy');
   const probes = home.probes.map((probe) =>
     probe.part === 'frontDoor' ? ({ ...probe, result: 'failing', checks: { ok, of: 10 } } as const) : probe,
   );
@@ -56,7 +56,7 @@ test.each([
     'healthy',
     {
       home: evaluateHomeSamples(home.samples.map(({ at }) => ({ at, probes }))),
-      database: known(database({ lag })),
+      database: known(observedDatabase({ lag })),
       frontDoors: { users: placement.users, standby: getRegionPlacement(placement, STANDBY) },
       homeServices: app.services.map(() => unknown('503')),
     },
@@ -77,7 +77,7 @@ test('switching traffic by S3 flag needs the Route 53 API only after force-home.
 
 test('when most health checks pass, the plan estimates how long waiting is cheaper than moving', () => {
   const listWarnings = (ok: number) => {
-    const { home } = topology('healthy');
+    const { home } = buildTopology('healthy');
     const probes = home.probes.map((probe) =>
       probe.part === 'frontDoor' ? { ...probe, checks: { ok, of: 10 } } : probe,
     );
@@ -98,11 +98,13 @@ test.each([
 ])(
   'decides whether to advise against moving when a home API fails and the standby is %s: %s',
   (synchronization, stays) => {
-    const { home } = topology('healthy');
+    const { home } = buildTopology('healthy');
     const result = plan('healthy', {
       home: { ...home, verdict: 'impaired', parts: { ...home.parts, controlPlane: 'impaired' } },
       database: known(
-        database({ members: members('home').map((one) => (one.isWriter ? one : { ...one, synchronization })) }),
+        observedDatabase({
+          members: listMembers('home').map((one) => (one.isWriter ? one : { ...one, synchronization })),
+        }),
       ),
     });
     expect(result.ok && [result.value.plan.forced, result.value.facts.stay !== undefined]).toEqual([stays, stays]);

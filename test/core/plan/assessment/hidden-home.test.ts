@@ -6,27 +6,27 @@ import { evaluateHomeSamples, type Probe } from '../../../../core/plan/placement
 import { getRegionPlacement, type Placement } from '../../../../core/plan/placement/placement.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { buildShape } from '../../../sim/stories/shape.ts';
-import { database, later, planned, shop, topology } from '../../fixture.ts';
-import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../../placements.ts';
+import { buildPlanAndFacts, buildTopology, getShop, observedDatabase, timeAt } from '../../fixture.ts';
+import { buildCountedPlacement, buildPlacement, HOME, STANDBY, withRegion } from '../../placements.ts';
 
-const { traffic, switches } = shop(buildShape(['aurora', 'ecs', 'record', 'switch', `home=${HOME}`]));
-const app = { ...shop(), traffic, switches, verify: { ...shop().verify, needsWriter: false } };
+const { traffic, switches } = getShop(buildShape(['aurora', 'ecs', 'record', 'switch', `home=${HOME}`]));
+const app = { ...getShop(), traffic, switches, verify: { ...getShop().verify, needsWriter: false } };
 
-const { at, home: silentHome } = topology('lost');
+const { at, home: silentHome } = buildTopology('lost');
 const probes = silentHome.probes.map(
   (probe): Probe => (probe.part === 'frontDoor' ? { ...probe, result: 'untold', closed: 'unknown' } : probe),
 );
 const closedHome = evaluateHomeSamples(silentHome.samples.map((sample) => ({ ...sample, probes })));
 
-const ANSWERING = placementOf({ home: 'api-silent' });
-const OUT_OF_SIGHT = withRegion(placementOf({ home: 'lost', dns: [] }), HOME, {
+const ANSWERING = buildPlacement({ home: 'api-silent' });
+const OUT_OF_SIGHT = withRegion(buildPlacement({ home: 'lost', dns: [] }), HOME, {
   frontDoor: { ...unknown('closed', CLOSED_CODE), at },
 });
 const SILENT = unknown('no answer', 'silent');
-const failing = countedPlacement(0, 0);
+const failing = buildCountedPlacement(0, 0);
 
 const planFacts = (placements: readonly Placement[], change: Partial<Topology>) =>
-  planned('lost', {
+  buildPlanAndFacts('lost', {
     app,
     topology: {
       home: closedHome,
@@ -51,8 +51,8 @@ test.each<[string, Partial<Topology>, string]>([
 });
 
 test.each<[string, readonly Placement[], Partial<Topology>]>([
-  ['home fell silent all at once', [placementOf(), OUT_OF_SIGHT], {}],
-  ['the application was seen to fall silent', [ANSWERING, placementOf({ home: 'lost' }), OUT_OF_SIGHT], {}],
+  ['home fell silent all at once', [buildPlacement(), OUT_OF_SIGHT], {}],
+  ['the application was seen to fall silent', [ANSWERING, buildPlacement({ home: 'lost' }), OUT_OF_SIGHT], {}],
   ['home was not seen in the last minutes', [OUT_OF_SIGHT], {}],
   ['home is open to Muster, and silent', [ANSWERING], { home: silentHome }],
   ['users are sent to both regions', [ANSWERING], { traffic: known({ answer: 'mixed', addresses: [] }) }],
@@ -76,8 +76,8 @@ test.each([
 ])('out of sight for %i s, with data replicated %i s ago, the advice to stay is %s', (lost_s, age_s, shouldStay) => {
   const facts = planFacts([OUT_OF_SIGHT], {
     recordSets: SILENT,
-    since: { homeLost: later(-lost_s) },
-    database: known(database({ lag: known({ lag_ms: 200, age_s }) })),
+    since: { homeLost: timeAt(-lost_s) },
+    database: known(observedDatabase({ lag: known({ lag_ms: 200, age_s }) })),
   });
   expect(facts.stay !== undefined).toBe(shouldStay);
 });

@@ -22,13 +22,13 @@ import { evaluateHomeSamples } from '../../../../core/plan/placement/home.ts';
 import { toPlacement } from '../../../../core/plan/placement/to-placement.ts';
 import { isOutage, summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { findLastWriter } from '../../../../core/steps/promote-database/last-writer.ts';
-import { HOME, later, STANDBY, shop } from '../../fixture.ts';
-import { config as base, over, type Scene, topologyOf } from '../../messages-world.ts';
-import { statusOf } from '../../status-world.ts';
+import { getShop, HOME, STANDBY, timeAt } from '../../fixture.ts';
+import { TEAM_CONFIG as base, endedPromote, type TopologyScene, topologyOf } from '../../messages-world.ts';
+import { buildShopStatus } from '../../status-world.ts';
 
-const SHOP = { ...shop(base), verify: { ...shop(base).verify, needsWriter: false } };
+const SHOP = { ...getShop(base), verify: { ...getShop(base).verify, needsWriter: false } };
 const BOTH = { ...SHOP, serves: 'both', database: { ...SHOP.database, writesThrough: 'global' } } as const;
-const at = later(3_600);
+const at = timeAt(3_600);
 const SELF_TEST = { state: 'passed', at, passedAt: null, why: null, commandAt: null } as const;
 const STALE_STANDBY = {
   kind: 'standby',
@@ -49,7 +49,7 @@ const SETS_BY_FINDING = {
   ],
 } satisfies Record<string, readonly RecordSetSummary[]>;
 
-interface State extends Scene {
+interface State extends TopologyScene {
   readonly isPromoted?: boolean;
   readonly doUsersFail?: boolean;
   readonly doesStandbyFail?: boolean;
@@ -90,7 +90,7 @@ function observe(state: State): WatchedTopology {
     database: known({ ...database, standbyCluster: known({ ...cluster, memberOf: 'shop-global', status }) }),
     homeDatabase: known({ ...database, standbyCluster: known(homeCluster) }),
     frontDoors: { users: toAnswer(state.doUsersFail), standby: { frontDoor: toAnswer(state.doesStandbyFail) } },
-    ...(state.isPromoted && { intendedRegion: STANDBY, lastWriter: findLastWriter([over().operation()]) }),
+    ...(state.isPromoted && { intendedRegion: STANDBY, lastWriter: findLastWriter([endedPromote().operation()]) }),
     ...(state.verdict === 'lost' && { homeServices: SHOP.services.map(() => unknown('no answer', 'silent')) }),
     ...(state.parted && {
       database: known({
@@ -112,7 +112,7 @@ function show(state: State) {
   const config = { ...base, applications: { shop: app } };
   const topology = observe(state);
   const placement = toPlacement(topology, app);
-  const operations = state.isPromoted ? [over().operation()] : [];
+  const operations = state.isPromoted ? [endedPromote().operation()] : [];
   const findings = (state.finding ? [state.finding] : state.parted === 'disputed' ? ['disputed'] : []).map(
     (id) => ({ checks: ['record-sets'], verdict: 'fail', id, what: id, fix: 'repair it', since: at }) as const,
   );
@@ -125,7 +125,7 @@ function show(state: State) {
     watched: createNextPlacementRecord(undefined, placement),
   };
   const stale = state.parted === 'stale' && { followUps: [STALE_STANDBY] };
-  const status = { ...statusOf({ topology, recent: operations, records, now: at }, config), ...stale };
+  const status = { ...buildShopStatus({ topology, recent: operations, records, now: at }, config), ...stale };
   const overview = buildOverview(
     'shop',
     app,
@@ -198,7 +198,7 @@ test.each<[string, string, State, refusal?: string]>([
   expectOffers(show(state), move);
   const topology = { ...(state.finding && { recordSets: known(SETS_BY_FINDING[state.finding]) }), ...observe(state) };
   // Only a strategy that leaves the records alone can have a dead address.
-  const planned = state.finding === 'dead-address' ? { ...SHOP, traffic: shop().traffic } : SHOP;
+  const planned = state.finding === 'dead-address' ? { ...SHOP, traffic: getShop().traffic } : SHOP;
   const plan = (state.isPromoted && move !== 'promote' ? planFailback : planPromote)('shop', planned, topology);
   expect(plan.ok ? undefined : plan.failure.code).toBe(refusal);
 });

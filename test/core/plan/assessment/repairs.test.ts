@@ -7,21 +7,21 @@ import { describeRepairs } from '../../../../core/plan/assessment/repairs.ts';
 import { findOldWriterUse } from '../../../../core/plan/placement/old-writer.ts';
 import { isTargetOutdated, type Placement } from '../../../../core/plan/placement/placement.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
-import { later, shop } from '../../fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY, withRegion } from '../../placements.ts';
+import { getShop, timeAt } from '../../fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY, withRegion } from '../../placements.ts';
 
-const at = later(0);
-const withStatus = (status: string, scene?: Scene): Placement =>
-  withRegion(placementOf(scene), HOME, { cluster: { ...known({ status, isDown: isDatabaseDown(status) }), at } });
+const at = timeAt(0);
+const withStatus = (status: string, scene?: PlacementScene): Placement =>
+  withRegion(buildPlacement(scene), HOME, { cluster: { ...known({ status, isDown: isDatabaseDown(status) }), at } });
 const withWrite = (placement: Placement, isAccepted: boolean): Placement => ({
   ...placement,
   write: known({ isAccepted, detail: '' }),
 });
-const withoutName = (scene: Scene, region = HOME): Placement =>
-  withRegion(placementOf({ dns: [], ...scene }), region, {
+const withoutName = (scene: PlacementScene, region = HOME): Placement =>
+  withRegion(buildPlacement({ dns: [], ...scene }), region, {
     frontDoor: { ...known({ result: 'failing', detail: '', hasNoAddress: true }), at },
   });
-const evaluate = (placement: Placement) => evaluateAvailability(placement, shop(), HOME);
+const evaluate = (placement: Placement) => evaluateAvailability(placement, getShop(), HOME);
 
 test.each([
   ['incompatible-network', true],
@@ -37,7 +37,7 @@ test.each([
   expect(evaluate(withWrite(withStatus(status), false))).toBe('not-served');
   expect(evaluate(withWrite(withStatus(status), true))).toBe(mayWrite ? 'at-risk' : 'not-served');
   const parted = withStatus(status, { writer: STANDBY, hasNoFollower: true, oldRegion: HOME });
-  expect(findOldWriterUse(parted, shop()) !== undefined).toBe(mayWrite);
+  expect(findOldWriterUse(parted, getShop()) !== undefined).toBe(mayWrite);
   expect(isTestWriteSafe(parted, [], STANDBY)).toBe(!mayWrite);
 });
 
@@ -50,12 +50,12 @@ test.each<[string, Placement]>([
     { ...withoutName({}), users: { ...known({ result: 'ok', detail: '', signature: 'S3' }), at } },
   ],
 ])('a missing name of home is an outage if %s', (_, placement) => {
-  expect([evaluate(placement), describeRepairs(placement, shop())]).toEqual(['not-served', undefined]);
+  expect([evaluate(placement), describeRepairs(placement, getShop())]).toEqual(['not-served', undefined]);
 });
 
 test('the public name speaks for the standby only while that has the writer', () => {
   expect(isTargetOutdated(withoutName({}, STANDBY), STANDBY)).toBe(false);
-  expect(describeRepairs(withoutName({ writer: STANDBY }, STANDBY), shop())).toContain('traffic.standby.target');
+  expect(describeRepairs(withoutName({ writer: STANDBY }, STANDBY), getShop())).toContain('traffic.standby.target');
 });
 
 test('after the writer has moved, users may still be at home under its new name', () => {
@@ -65,7 +65,7 @@ test('after the writer has moved, users may still be at home under its new name'
 });
 
 test.each([true, false])('a further entrance beside a silent main one may use the old writer: %s', (mayServe) => {
-  const parted = placementOf({ home: 'lost', writer: STANDBY, hasNoFollower: true, oldRegion: HOME });
+  const parted = buildPlacement({ home: 'lost', writer: STANDBY, hasNoFollower: true, oldRegion: HOME });
   const placement = withRegion(parted, HOME, { answeringEntrance: { record: 'api.example.org', mayServe } });
-  expect(findOldWriterUse(placement, shop()) !== undefined).toBe(mayServe);
+  expect(findOldWriterUse(placement, getShop()) !== undefined).toBe(mayServe);
 });

@@ -6,13 +6,18 @@ import { findServedByTarget } from '../../../../core/plan/assessment/served-by-t
 import { hasResolverNearHome } from '../../../../core/plan/placement/both-regions.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
-import { planned, shop, topology } from '../../fixture.ts';
-import { countedPlacement, HOME, type Scene, STANDBY } from '../../placements.ts';
+import { buildPlanAndFacts, buildTopology, getShop } from '../../fixture.ts';
+import { buildCountedPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 
-const app = shop();
+const app = getShop();
 const writeWith = (isAccepted: boolean) => ({ write: known({ isAccepted, detail: '' }) });
-const moved = (scene: Scene = {}, homeCount = 0, standbyCount = 10): Placement =>
-  countedPlacement(homeCount, standbyCount, { home: 'api-silent', dns: [STANDBY], takesRemoteWrites: true, ...scene });
+const moved = (scene: PlacementScene = {}, homeCount = 0, standbyCount = 10): Placement =>
+  buildCountedPlacement(homeCount, standbyCount, {
+    home: 'api-silent',
+    dns: [STANDBY],
+    takesRemoteWrites: true,
+    ...scene,
+  });
 const writing = { ...moved(), ...writeWith(true) };
 const buildSets = (home: Partial<RecordSetSummary>, routing = 'weight 50'): RecordSetSummary[] => {
   const set = { name: app.traffic.record, type: 'A', routing: 'weight 50' };
@@ -41,12 +46,14 @@ test.each<[string, boolean | undefined, Placement, RecordSetSummary[]?]>([
 ])(
   'decides whether the standby certainly serves users already when %s: %s',
   (_, isCertain, placement, sets = undefined) => {
-    expect(findServedByTarget(app, planned('lost').plan, placement, sets && known(sets))?.isCertain).toBe(isCertain);
+    expect(findServedByTarget(app, buildPlanAndFacts('lost').plan, placement, sets && known(sets))?.isCertain).toBe(
+      isCertain,
+    );
   },
 );
 
 test('does not object to a lossless move when the standby already serves users', () => {
-  expect(findServedByTarget(app, planned('healthy').plan, writing, undefined)).toBeUndefined();
+  expect(findServedByTarget(app, buildPlanAndFacts('healthy').plan, writing, undefined)).toBeUndefined();
 });
 
 test('a record set with weight 0 receives no traffic', () => {
@@ -77,7 +84,7 @@ test.each<['latency' | 'weighted', Partial<Placement>, boolean, boolean]>([
   'decides whether a DNS resolver is near home (%s records, %o, previously out of rotation: %s): %s',
   (routing, seen, wasTakenOut, speaks) => {
     const earlier = { placements: [{ ...moved(), resolvedTo: [HOME, STANDBY], ...seen }] };
-    const observed = topology('lost', { earlier, rotationHistory: { wasTakenOut, hasRaisedCounts: false } });
+    const observed = buildTopology('lost', { earlier, rotationHistory: { wasTakenOut, hasRaisedCounts: false } });
     expect(hasResolverNearHome({ ...app, traffic: { ...recordTraffic(app.traffic), routing } }, observed)).toBe(speaks);
   },
 );

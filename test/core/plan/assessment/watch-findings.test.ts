@@ -4,23 +4,23 @@ import { judgeUsers, NO_FINDINGS, type WatchFindings } from '../../../../core/pl
 import { markAsLiveDrill } from '../../../../core/plan/live-drill.ts';
 import { getRegionPlacement } from '../../../../core/plan/placement/placement.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
-import { later, shop, topology } from '../../fixture.ts';
-import { countedPlacement, placementOf, STANDBY } from '../../placements.ts';
+import { buildTopology, getShop, timeAt } from '../../fixture.ts';
+import { buildCountedPlacement, buildPlacement, STANDBY } from '../../placements.ts';
 
-const ALERT = { ...NO_FINDINGS, alert: { since: later(0), isPartial: true } };
-const frontDoors = { users: placementOf().users, standby: getRegionPlacement(placementOf(), STANDBY) };
+const ALERT = { ...NO_FINDINGS, alert: { since: timeAt(0), isPartial: true } };
+const frontDoors = { users: buildPlacement().users, standby: getRegionPlacement(buildPlacement(), STANDBY) };
 const planWith = (findings: WatchFindings) =>
-  planPromote('shop', shop(), topology('healthy', { findings, frontDoors }));
+  planPromote('shop', getShop(), buildTopology('healthy', { findings, frontDoors }));
 
 test.each([
-  ['ten passing requests', 'unknown', countedPlacement(10, 10)],
-  ['one failed request', 'unknown', placementOf({ home: 'failing' })],
-  ['a failing share', 'some', countedPlacement(6, 10)],
-  ['ten failed requests', 'none', countedPlacement(0, 10, { home: 'failing' })],
-  ['a stopped database', 'none', placementOf({ home: 'database-down' })],
-  ['a lost home', 'none', placementOf({ home: 'lost' })],
+  ['ten passing requests', 'unknown', buildCountedPlacement(10, 10)],
+  ['one failed request', 'unknown', buildPlacement({ home: 'failing' })],
+  ['a failing share', 'some', buildCountedPlacement(6, 10)],
+  ['ten failed requests', 'none', buildCountedPlacement(0, 10, { home: 'failing' })],
+  ['a stopped database', 'none', buildPlacement({ home: 'database-down' })],
+  ['a lost home', 'none', buildPlacement({ home: 'lost' })],
 ])('during an alert about some users, a view with %s says %s', (_, canWrite, placement) => {
-  expect(judgeUsers(summarizeUsers(placement), ALERT, placement)).toMatchObject({ canWrite, alertSince: later(0) });
+  expect(judgeUsers(summarizeUsers(placement), ALERT, placement)).toMatchObject({ canWrite, alertSince: timeAt(0) });
 });
 
 test('a plan warns of each finding that its own check missed, and stays the same plan', () => {

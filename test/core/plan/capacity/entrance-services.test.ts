@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { withTarget } from '../../../../core/base/config/traffic-zone.ts';
 import { listEntranceServices } from '../../../../core/plan/capacity/entrance-services.ts';
-import { withApi } from '../../../lambdas/entrances-fixture.ts';
-import { shop } from '../../fixture.ts';
+import { withApiEntrance } from '../../../lambdas/entrances-fixture.ts';
+import { getShop } from '../../fixture.ts';
 
-const TRAFFIC = withTarget(withApi(shop()).traffic, 'standby', 'www-1.us-west-2.elb.amazonaws.com');
+const TRAFFIC = withTarget(withApiEntrance(getShop()).traffic, 'standby', 'www-1.us-west-2.elb.amazonaws.com');
 
 test.each<[string, Record<string, string[]>, string[]]>([
   ['each has its load balancer', { web: ['www'], api: ['API'] }, ['api']],

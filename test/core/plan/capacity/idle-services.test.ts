@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../../../core/plan/capacity/idle-services.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 
-const app = shop();
+const app = getShop();
 const [web] = app.services;
 if (web === undefined) throw new Error('shop has no service');
 

@@ -6,12 +6,12 @@ import { buildAvailabilityChange } from '../../../../core/features/watch/availab
 import { formatHeadline } from '../../../../core/features/watch/watch-message.ts';
 import { describeIdleStandby } from '../../../../core/plan/capacity/idle-standby.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
-import { config, shop } from '../../fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY, withRegion } from '../../placements.ts';
-import { statusOf } from '../../status-world.ts';
+import { buildTestConfig, getShop } from '../../fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY, withRegion } from '../../placements.ts';
+import { buildShopStatus } from '../../status-world.ts';
 
-function place(scene: Scene = {}, web = 1, orders = 0): Placement {
-  const base = placementOf({ home: 'failing', dns: [STANDBY], takesRemoteWrites: true, ...scene });
+function place(scene: PlacementScene = {}, web = 1, orders = 0): Placement {
+  const base = buildPlacement({ home: 'failing', dns: [STANDBY], takesRemoteWrites: true, ...scene });
   const count = (running: number) => ({ ...known({ desired: running, running }), at: base.at });
   return withRegion(base, STANDBY, { services: { web: count(web), orders: count(orders) } });
 }
@@ -21,11 +21,11 @@ test.each([
   ['served', 'ok'],
 ] as const)('an all-clear (%s) names the capacity that an idle standby lacks', (service, home) => {
   const samples = [{ placement: place({ home }), lostSince: {} }];
-  const change = buildAvailabilityChange(shop(), HOME, { was: 'not-served', service }, samples);
-  expect(formatHeadline('shop', shop(), change)).toContain(
+  const change = buildAvailabilityChange(getShop(), HOME, { was: 'not-served', service }, samples);
+  expect(formatHeadline('shop', getShop(), change)).toContain(
     'us-west-2 runs 1 of the 6 tasks that web needs, and 0 of 3 for orders. `/dr promote shop` starts them.',
   );
-  expect(formatHeadline('shop', { ...shop(), mode: 'observe' }, change)).toMatch(/for orders\.$/);
+  expect(formatHeadline('shop', { ...getShop(), mode: 'observe' }, change)).toMatch(/for orders\.$/);
 });
 
 test.each([
@@ -34,13 +34,13 @@ test.each([
   ['no user can write', place({ takesRemoteWrites: false })],
   ['both regions serve', { ...place({ home: 'ok', dns: [HOME, STANDBY] }), resolvedTo: [STANDBY] }],
 ])('the standby’s capacity is no finding while %s', (_, placement) => {
-  expect(describeIdleStandby(placement, shop())).toBeUndefined();
+  expect(describeIdleStandby(placement, getShop())).toBeUndefined();
 });
 
 test('the status names the missing capacity, needs attention, and offers the promote', () => {
-  const status = statusOf(
+  const status = buildShopStatus(
     { scene: { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 }, traffic: 'standby' } },
-    config(),
+    buildTestConfig(),
   );
   expect(status.says).toContain('us-west-2 runs 1 of the 6 tasks that web needs');
   expect(formatStatusList([status])).toMatch(/1 needs attention\*\n.*for orders.\* `\/dr promote shop` starts them/);

@@ -8,25 +8,25 @@ import { formatServiceGrowth } from '../../../../core/plan/capacity/load.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { planAgain } from '../../../../lambdas/steps/plan-again.ts';
 import { scaleOut } from '../../../../lambdas/steps/scale-out/step.ts';
-import { acted, contextOf, ended } from '../../../lambdas/steps/fixture.ts';
+import { buildStepContext, stepActing, stepDone } from '../../../lambdas/steps/fixture.ts';
 import {
   approvedOperation,
-  config,
+  buildPlanAndFacts,
+  buildTerms,
+  buildTestConfig,
+  buildTopology,
+  getShop,
   HOME,
-  later,
-  planned,
+  observedService,
   STANDBY,
-  service,
-  shop,
-  termsWith,
-  topology,
+  timeAt,
 } from '../../fixture.ts';
 
 const sampled = (count: number, more = {}) => ({
   loadSamples: known([{ service: 'web', counts: [7, count, 8], ...more }]),
 });
-const running = (desired: number) => ({ homeServices: [known(service({ region: HOME, desired }))] });
-const plan = (change: Partial<Topology>) => planned('lost', { topology: change });
+const running = (desired: number) => ({ homeServices: [known(observedService({ region: HOME, desired }))] });
+const plan = (change: Partial<Topology>) => buildPlanAndFacts('lost', { topology: change });
 
 describe('the task count of a plan', () => {
   test.each([
@@ -52,21 +52,21 @@ describe('the task count of a plan', () => {
       plan({ loadSamples: known([]), ...running(2) }),
       plan({ loadSamples: unknown('no answer') }),
     ];
-    expect([none.plan, silent.plan]).toEqual([planned().plan, planned().plan]);
+    expect([none.plan, silent.plan]).toEqual([buildPlanAndFacts().plan, buildPlanAndFacts().plan]);
     expect(none.facts.notices.join()).toContain('no sample');
     expect(silent.facts.notices.join()).toContain('could not read its samples');
   });
 
   test('the plan uses the configured task count with `followLoad: false`', () => {
     const withKey = (followLoad: unknown) =>
-      shop(config((raw) => Object.assign(raw.applications.shop, { followLoad })));
-    expect(planned('lost', { app: withKey(false), topology: sampled(20) }).plan.capacity[0]?.desired).toBe(6);
+      getShop(buildTestConfig((raw) => Object.assign(raw.applications.shop, { followLoad })));
+    expect(buildPlanAndFacts('lost', { app: withKey(false), topology: sampled(20) }).plan.capacity[0]?.desired).toBe(6);
     expect(() => withKey('often')).toThrow(/applications\.shop\.followLoad.*true/s);
   });
 
   test.each([{}, sampled(20)])('replanning for a later approval round keeps the task count', (change) => {
     const operation = approvedOperation([], plan(change));
-    expect(planAgain(operation, shop(), topology('lost', running(23)))).toMatchObject({
+    expect(planAgain(operation, getShop(), buildTopology('lost', running(23)))).toMatchObject({
       value: { plan: operation.plan },
     });
   });
@@ -79,9 +79,11 @@ test.each([
 ] as const)(
   'with home %s and 5 of 20 tasks running after %i s, the scale-out step returns `%s`',
   (verdict, elapsed_s, what) => {
-    const context = contextOf('scale-out', 100 + elapsed_s, { from: planned(verdict, { topology: sampled(20) }) });
-    const web = service({ min: 20, desired: 20, max: 24, running: 5, healthy: 5 });
-    const orders = service({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined });
+    const context = buildStepContext('scale-out', 100 + elapsed_s, {
+      from: buildPlanAndFacts(verdict, { topology: sampled(20) }),
+    });
+    const web = observedService({ min: 20, desired: 20, max: 24, running: 5, healthy: 5 });
+    const orders = observedService({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined });
     expect(scaleOut.decide([known(web), known(orders)], context as never).do).toBe(what);
   },
 );
@@ -90,12 +92,17 @@ describe('restoring a raised minimum to `active.min`', () => {
   const raised = (from: number, to: number) => {
     const [resource, after] = [{ kind: 'ecs', name: 'web' } as const, { min: to, desired: to, max: 24 }];
     const change = { resource, region: STANDBY, before: { ...after, min: from }, after };
-    return acted('prewarm', { kind: 'set-capacity', service: resource, region: STANDBY, capacity: after }, 101, change);
+    return stepActing(
+      'prewarm',
+      { kind: 'set-capacity', service: resource, region: STANDBY, capacity: after },
+      101,
+      change,
+    );
   };
   const moved = (events: ReturnType<typeof raised>[]) =>
-    approvedOperation([...events, ended('verify', 200)], plan(sampled(20)));
+    approvedOperation([...events, stepDone('verify', 200)], plan(sampled(20)));
   const expired = (to: number) => ({ ...approvedOperation([raised(1, to)]), ended: { outcome: 'expired' } }) as never;
-  const at = (seconds: number) => Date.parse(later(seconds));
+  const at = (seconds: number) => Date.parse(timeAt(seconds));
 
   test('a raised minimum returns to `active.min` 15 minutes after verification', () => {
     const holder = moved([raised(1, 20)]);
@@ -109,9 +116,9 @@ describe('restoring a raised minimum to `active.min`', () => {
     [true, 1],
     [false, 0],
   ] as const)('a failback to both regions releases the minimum of a worker', (worker, count) => {
-    const services = shop().services.map((one) => ({ ...one, worker }));
-    const terms = termsWith({ ...shop(), serves: 'both', services });
-    const move = approvedOperation([raised(1, 20), ended('verify', 200)], plan(sampled(20)), terms);
+    const services = getShop().services.map((one) => ({ ...one, worker }));
+    const terms = buildTerms({ ...getShop(), serves: 'both', services });
+    const move = approvedOperation([raised(1, 20), stepDone('verify', 200)], plan(sampled(20)), terms);
     const holder = { ...move, plan: { ...move.plan, kind: 'failback' }, ended: { outcome: 'succeeded' } } as never;
     expect(listMinimumsToRelease(holder, [holder], at(1_100))).toHaveLength(count);
   });
@@ -130,27 +137,27 @@ describe('restoring a raised minimum to `active.min`', () => {
     ['kept', [], 7],
     ['restored', [{ resource: { kind: 'ecs', name: 'web' }, region: STANDBY, value: {} }], 6],
   ])('a promote lowers the minimum after an aborted drill that %s its higher one', (_, done, heldMin) => {
-    const promote = approvedOperation([raised(done.length > 0 ? 4 : 7, heldMin), ended('verify', 300)]);
+    const promote = approvedOperation([raised(done.length > 0 ? 4 : 7, heldMin), stepDone('verify', 300)]);
     const drill = {
       ...approvedOperation([raised(4, 7)]),
       plan: { ...promote.plan, kind: 'drill' },
       ended: { outcome: 'aborted' },
       rollback: { done, left: [] },
     } as never;
-    expect(listMinimumsToRelease(promote, [promote, drill], Date.parse(later(3_600)))).toEqual([
+    expect(listMinimumsToRelease(promote, [promote, drill], Date.parse(timeAt(3_600)))).toEqual([
       { service: 'web', heldMin, minToRestore: 4 },
     ]);
   });
 });
 
 describe('load samples', () => {
-  const fleet = { shop: shop() };
+  const fleet = { shop: getShop() };
   const sample = (before: readonly ApplicationLoad[], hour: number, count: number | 'silent') => {
     const read = (async ({ region }) => {
       if (count === 'silent' && region === HOME) throw new ReadError('silent', 'web', 'no answer', '');
       return { status: 'ACTIVE', desiredCount: region === HOME ? count : 2, Quota: { Value: 100 } };
     }) as ReadAws;
-    return sampleFleetLoad(fleet, before, async () => read, later(hour * 3_600));
+    return sampleFleetLoad(fleet, before, async () => read, timeAt(hour * 3_600));
   };
   const countsOf = (load: readonly ApplicationLoad[]) => load[0]?.services[0]?.counts;
 

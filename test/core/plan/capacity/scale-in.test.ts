@@ -4,16 +4,16 @@ import { known } from '../../../../core/base/observed.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { toScaleInFacts } from '../../../../core/plan/capacity/scale-in.ts';
 import { listScaleInToDos } from '../../../../core/slack/messages/step-to-dos.ts';
-import { HOME, service, shop, topology } from '../../fixture.ts';
+import { buildTopology, getShop, HOME, observedService } from '../../fixture.ts';
 
 function listDoneTexts(min: number | undefined): readonly string[] {
-  const services = shop()
+  const services = getShop()
     .services.slice(0, 1)
     .map((web) => ({ ...web, idle: { min: 2, desired: 3, max: 6 } }));
-  const app: ApplicationConfig = { ...shop(), serves: 'both', services };
-  const observed = topology('healthy', {
-    homeServices: [known(service({ desired: 6, min }))],
-    standbyServices: [known(service({ desired: 3, min }))],
+  const app: ApplicationConfig = { ...getShop(), serves: 'both', services };
+  const observed = buildTopology('healthy', {
+    homeServices: [known(observedService({ desired: 6, min }))],
+    standbyServices: [known(observedService({ desired: 3, min }))],
   });
   const putBack = { ended: { outcome: 'succeeded' }, facts: toScaleInFacts(app, observed) } as Operation;
   return listScaleInToDos(putBack).map(({ text }) => text);

@@ -6,14 +6,14 @@ import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts'
 import type { HealthAnswer } from '../../../../core/plan/health/health-answer.ts';
 import { addSuccesses, inferSuccesses, mayRedirectAt } from '../../../../core/plan/health/redirects.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 import { topologyOf } from '../../messages-world.ts';
-import { HOME, placementOf, STANDBY, withRegion } from '../../placements.ts';
+import { buildPlacement, HOME, STANDBY, withRegion } from '../../placements.ts';
 
 type Statuses = readonly [name: number, home: number, standby: number];
 
 function place([name, home, standby]: Statuses, usersRegion = HOME): Placement {
-  const base = placementOf({ dns: [usersRegion] });
+  const base = buildPlacement({ dns: [usersRegion] });
   const answer = (status: number): Placement['users'] => ({
     ...known<HealthAnswer>({ result: 'ok', detail: `HTTP ${status}`, ...(status === 302 && { isRedirect: true }) }),
     at: base.at,
@@ -22,7 +22,7 @@ function place([name, home, standby]: Statuses, usersRegion = HOME): Placement {
   return withRegion(atHome, STANDBY, { frontDoor: answer(standby) });
 }
 
-const app = shop();
+const app = getShop();
 const behindCdn = { ...app, verify: { ...app.verify, healthUrl: 'https://cdn.example.com/healthz' } };
 
 test.each([
@@ -33,7 +33,7 @@ test.each([
   ['origins redirect what bypasses the CDN', behindCdn, place([200, 302, 302]), [false, true, true]],
   ['the name answers 2xx only from the standby', app, place([200, 302, 200], STANDBY), [true, true, false]],
 ])('where a redirect still passes after %s', (_, config, placement, expected) => {
-  const history = addSuccesses(addSuccesses(undefined, config, placement), config, placementOf({ dns: 'unknown' }));
+  const history = addSuccesses(addSuccesses(undefined, config, placement), config, buildPlacement({ dns: 'unknown' }));
   expect(([undefined, 'home', 'standby'] as const).map((side) => mayRedirectAt(history, config, side))).toEqual(
     expected,
   );
@@ -45,7 +45,7 @@ test('a new health URL has no history', () => {
 
 test('without a watch, the standby must answer 2xx if users get it', () => {
   const unwatched = { ...app, watch: false };
-  expect(inferSuccesses(unwatched, placementOf({ standby: 'failing' }))?.addresses).toEqual([STANDBY]);
+  expect(inferSuccesses(unwatched, buildPlacement({ standby: 'failing' }))?.addresses).toEqual([STANDBY]);
   expect(inferSuccesses(unwatched, place([302, 302, 302]))).toBeUndefined();
 });
 

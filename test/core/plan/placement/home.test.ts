@@ -14,7 +14,7 @@ import {
   type Probe,
   toHomeFacts,
 } from '../../../../core/plan/placement/home.ts';
-import { database, later, planned, START } from '../../fixture.ts';
+import { buildPlanAndFacts, observedDatabase, START_TIME, timeAt } from '../../fixture.ts';
 import { HOMES, homeOf, probesOf } from '../../homes.ts';
 
 describe('the verdict on home', () => {
@@ -46,7 +46,7 @@ describe('the verdict on home', () => {
 });
 
 const look = (parts: keyof typeof HOMES, seconds: number): HomeSample => ({
-  at: later(seconds),
+  at: timeAt(seconds),
   probes: probesOf(HOMES[parts]),
 });
 
@@ -79,7 +79,7 @@ describe('repeated checks of home', () => {
     expect([once.verdict, doLastTwoSamplesAgree(once)]).toEqual(['lost', false]);
   });
   test('uses the second check for a component that the first could not observe', () => {
-    const first = { at: START, probes: probesOf({ ...HOMES.healthy, database: 'unknown' }) };
+    const first = { at: START_TIME, probes: probesOf({ ...HOMES.healthy, database: 'unknown' }) };
     expect(evaluateHomeSamples([first, look('healthy', 8)]).parts.database).toBe('healthy');
   });
 });
@@ -100,21 +100,21 @@ describe('verdicts on home’s components', () => {
     ['capacity', ['stopped', 'stopped'], 'lost'],
   ] as const)('the component %s with the probe results %j is %s', (part, results, verdict) => {
     const probes = results.map((result): Probe => ({ part, what: 'x', result, detail: '' }));
-    expect(evaluateHomeSamples([{ at: START, probes }]).parts[part]).toBe(verdict);
+    expect(evaluateHomeSamples([{ at: START_TIME, probes }]).parts[part]).toBe(verdict);
   });
   test('records when each component of home was first seen failing', () => {
     const facts = toHomeFacts(evaluateHomeSamples([look('healthy', 0), look('impaired', 8), look('impaired', 16)]));
-    expect(facts.lookedAt).toEqual([later(0), later(8), later(16)]);
+    expect(facts.lookedAt).toEqual([timeAt(0), timeAt(8), timeAt(16)]);
     expect(facts.parts.find(({ part }) => part === 'frontDoor')).toMatchObject({
       verdict: 'impaired',
-      since: later(8),
+      since: timeAt(8),
     });
     expect(facts.parts.find(({ part }) => part === 'capacity')).toMatchObject({ verdict: 'healthy', since: null });
   });
   test('reports a brief failure as `impaired`, with the time of the failed check', () => {
     const facts = toHomeFacts(evaluateHomeSamples([look('lost', 0), look('healthy', 8)]));
     const users = facts.parts.find(({ part }) => part === 'frontDoor');
-    expect(users).toMatchObject({ verdict: 'impaired', since: later(0) });
+    expect(users).toMatchObject({ verdict: 'impaired', since: timeAt(0) });
   });
 });
 
@@ -185,8 +185,8 @@ describe('proposeMethod', () => {
 
 describe('the plan', () => {
   const at = (parts: Parameters<typeof homeOf>[0], more = {}, choice?: 'switchover' | 'failover') =>
-    planned('impaired', {
-      topology: { home: homeOf(parts, START), ...more },
+    buildPlanAndFacts('impaired', {
+      topology: { home: homeOf(parts, START_TIME), ...more },
       ...(choice === undefined ? {} : { choice }),
     });
   test('plans a lossless switchover when the application fails and its database is healthy', () => {
@@ -204,17 +204,17 @@ describe('the plan', () => {
     expect(plan).toMatchObject({ forced: true, database: { method: 'failover' } });
   });
   test('plans a failover when the database has stopped replicating', () => {
-    const stalled = { database: known(database({ lag: known({ lag_ms: 100, age_s: 181 }) })) };
+    const stalled = { database: known(observedDatabase({ lag: known({ lag_ms: 100, age_s: 181 }) })) };
     expect(at({ frontDoor: 'impaired' }, stalled).plan.database.method).toBe('failover');
     // CloudWatch that does not answer says nothing of it.
-    const unread = { database: known(database({ lag: unknown('no answer') })) };
+    const unread = { database: known(observedDatabase({ lag: unknown('no answer') })) };
     expect(at({ frontDoor: 'impaired' }, unread).plan.database.method).toBe('switchover');
   });
   test('plans a failover from an unhealthy home when the standby is resynchronising', () => {
-    const members = database().members.map((one) =>
+    const members = observedDatabase().members.map((one) =>
       one.isWriter ? one : { ...one, synchronization: 'pending-resync' },
     );
-    const { plan } = at({ frontDoor: 'lost' }, { database: known(database({ members })) });
+    const { plan } = at({ frontDoor: 'lost' }, { database: known(observedDatabase({ members })) });
     expect(plan.database.method).toBe('failover');
   });
 });

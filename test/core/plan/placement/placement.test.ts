@@ -9,8 +9,8 @@ import {
 import { CLOSED_CODE } from '../../../../core/plan/health/closed.ts';
 import { isRegionLost } from '../../../../core/plan/placement/placement.ts';
 import { formatWriteNote, summarizeUsers } from '../../../../core/plan/placement/users.ts';
-import { later, planned } from '../../fixture.ts';
-import { HOME, placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { buildPlanAndFacts, timeAt } from '../../fixture.ts';
+import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 
 const MOVED = { dns: [STANDBY] };
 const DETACHED = { writer: STANDBY, oldRegion: HOME, isEndpointUnverified: true } as const;
@@ -18,7 +18,7 @@ const DETACHED = { writer: STANDBY, oldRegion: HOME, isEndpointUnverified: true 
 const DETACHING = { writer: null, detach: { from: HOME, isReachedByBoth: true } };
 
 describe('summarizeUsers', () => {
-  test.each<[string, Scene, string, readonly string[]]>([
+  test.each<[string, PlacementScene, string, readonly string[]]>([
     ['DNS names a lost home, and the public name passes', { home: 'lost', users: 'ok' }, 'unknown', []],
     ['all is well', {}, 'all', [HOME]],
     ['home is lost', { home: 'lost' }, 'none', []],
@@ -51,12 +51,12 @@ describe('summarizeUsers', () => {
     ['the name leads to something that fails', { dns: [], users: 'failing' }, 'none', []],
     ['something answers, and the writer is lost', { dns: [], users: 'ok', home: 'lost' }, 'none', []],
   ])('determines whether users can write when %s', (_, scene, canWrite, regions) => {
-    expect(summarizeUsers(placementOf(scene))).toMatchObject({ canWrite, regions });
+    expect(summarizeUsers(buildPlacement(scene))).toMatchObject({ canWrite, regions });
   });
 });
 
 test('a maintenance page that returns 200 does not count as serving users', () => {
-  const both = placementOf({ dns: [], users: 'ok', home: 'lost', writer: 'none' });
+  const both = buildPlacement({ dns: [], users: 'ok', home: 'lost', writer: 'none' });
   const answer = (signature: string) =>
     ({ at: both.at, known: true, value: { result: 'ok', detail: '', signature } }) as const;
   const standby = { services: {}, workers: {}, frontDoor: answer('application/json') };
@@ -67,68 +67,69 @@ test('a maintenance page that returns 200 does not count as serving users', () =
 
 test('a region counts as lost only if its load balancer and all its APIs are unreachable', () => {
   const states = ['lost', 'silent', 'api-silent', 'failing', 'ok'] as const;
-  expect(states.filter((home) => isRegionLost(placementOf({ home }), HOME))).toEqual(['lost']);
-  expect(isRegionLost(placementOf({ dns: 'unknown' }), HOME)).toBe(false);
+  expect(states.filter((home) => isRegionLost(buildPlacement({ home }), HOME))).toEqual(['lost']);
+  expect(isRegionLost(buildPlacement({ dns: 'unknown' }), HOME)).toBe(false);
 });
 
 describe('the monitoring history', () => {
-  const play = (...scenes: readonly Scene[]): RecordedPlacement =>
+  const play = (...scenes: readonly PlacementScene[]): RecordedPlacement =>
     scenes.reduce<RecordedPlacement | undefined>(
-      (last, one) => createNextPlacementRecord(last, placementOf(one)),
+      (last, one) => createNextPlacementRecord(last, buildPlacement(one)),
       undefined,
-    ) ?? createNextPlacementRecord(undefined, placementOf());
-  const lost = (seconds: number): Scene => ({ home: 'lost', seconds });
+    ) ?? createNextPlacementRecord(undefined, buildPlacement());
+  const lost = (seconds: number): PlacementScene => ({ home: 'lost', seconds });
 
   test('records when an outage began and when the region became unreachable', () => {
     const { outage, lostSince } = play({}, { home: 'failing', seconds: 60 }, lost(120), lost(180));
-    expect([outage, lostSince]).toEqual([{ since: later(60) }, { [HOME]: later(120) }]);
+    expect([outage, lostSince]).toEqual([{ since: timeAt(60) }, { [HOME]: timeAt(120) }]);
   });
   test('resets a region’s unreachable-since time after a response or a monitoring gap', () => {
-    expect(play(lost(0), { home: 'failing', seconds: 60 }, lost(120)).lostSince).toEqual({ [HOME]: later(120) });
+    expect(play(lost(0), { home: 'failing', seconds: 60 }, lost(120)).lostSince).toEqual({ [HOME]: timeAt(120) });
     expect(play({}, lost(60), lost(400))).toMatchObject({
-      outage: { since: later(400), isUnobservedBefore: true },
-      lostSince: { [HOME]: later(400) },
+      outage: { since: timeAt(400), isUnobservedBefore: true },
+      lostSince: { [HOME]: timeAt(400) },
     });
   });
   test('marks an outage’s start as unobserved if monitoring paused just before it', () => {
     const getOutage = (observed_s: number) =>
-      createNextPlacementRecord(play({}), placementOf(lost(600)), later(observed_s)).outage;
-    expect(getOutage(60)).toEqual({ since: later(600), isUnobservedBefore: true });
-    expect(getOutage(540)).toEqual({ since: later(600) });
+      createNextPlacementRecord(play({}), buildPlacement(lost(600)), timeAt(observed_s)).outage;
+    expect(getOutage(60)).toEqual({ since: timeAt(600), isUnobservedBefore: true });
+    expect(getOutage(540)).toEqual({ since: timeAt(600) });
   });
   test('a DNS resolver failure neither begins nor ends an outage', () => {
     expect(play({}, { dns: 'unknown', seconds: 60 }).outage).toBeUndefined();
-    expect(play({}, lost(60), { dns: 'unknown', seconds: 120 }).outage?.since).toBe(later(60));
+    expect(play({}, lost(60), { dns: 'unknown', seconds: 120 }).outage?.since).toBe(timeAt(60));
   });
   test('stores an observation on every change, every 15 minutes, and every minute during an outage', () => {
-    const isRecorded = (last: Scene, next: Scene): boolean => shouldRecordPlacement(play(last), placementOf(next));
+    const isRecorded = (last: PlacementScene, next: PlacementScene): boolean =>
+      shouldRecordPlacement(play(last), buildPlacement(next));
     expect([isRecorded({}, { seconds: 840 }), isRecorded({}, { seconds: 900 })]).toEqual([false, true]);
     expect(isRecorded({}, { standby: 'api-silent', seconds: 60 })).toBe(true);
     expect([isRecorded(lost(0), lost(60)), isRecorded(lost(60), lost(0))]).toEqual([true, false]);
   });
   test('a stored observation stays current until the next one is overdue', () => {
-    expect([1_000, 1_100].map((seconds) => isPlacementCurrent(play({}), later(seconds)))).toEqual([true, false]);
+    expect([1_000, 1_100].map((seconds) => isPlacementCurrent(play({}), timeAt(seconds)))).toEqual([true, false]);
   });
 });
 
 describe('the loss bound of a plan', () => {
   const plan = (homeLost: string | undefined, verdict: 'lost' | 'impaired' = 'lost') =>
-    planned(verdict, { topology: { since: { homeLost } }, choice: 'failover' }).facts;
+    buildPlanAndFacts(verdict, { topology: { since: { homeLost } }, choice: 'failover' }).facts;
   const bound_s = ({ expectedLoss_s: loss }: ReturnType<typeof plan>): number => (loss.known ? loss.value : Number.NaN);
 
   test('a plan’s loss bound ends when monitoring first found home unreachable', () => {
-    expect(bound_s(plan(undefined)) - bound_s(plan(later(-5)))).toBeCloseTo(5);
-    expect(plan(later(-5)).lostSince).toBe(later(-5));
+    expect(bound_s(plan(undefined)) - bound_s(plan(timeAt(-5)))).toBeCloseTo(5);
+    expect(plan(timeAt(-5)).lostSince).toBe(timeAt(-5));
   });
   test('a plan ignores the recorded outage start if home responds or a write replicated after it', () => {
-    expect(plan(later(-5), 'impaired').lostSince).toBeUndefined();
-    expect(plan(later(-3_600)).lostSince).toBeUndefined();
-    expect(bound_s(plan(later(-3_600)))).toBe(bound_s(plan(undefined)));
+    expect(plan(timeAt(-5), 'impaired').lostSince).toBeUndefined();
+    expect(plan(timeAt(-3_600)).lostSince).toBeUndefined();
+    expect(bound_s(plan(timeAt(-3_600)))).toBe(bound_s(plan(undefined)));
   });
 });
 
 test('does not infer from healthy targets that users are served while every request fails', () => {
-  const open = placementOf({ dns: [HOME, STANDBY], home: 'failing', users: 'failing', writer: 'none' });
+  const open = buildPlacement({ dns: [HOME, STANDBY], home: 'failing', users: 'failing', writer: 'none' });
   const frontDoor = { at: open.at, known: true, value: { result: 'ok', detail: '', closed: 'targets' } } as const;
   const regions = { ...open.regions, [STANDBY]: { services: {}, workers: {}, frontDoor } };
   const users = summarizeUsers({ ...open, regions });
@@ -137,7 +138,7 @@ test('does not infer from healthy targets that users are served while every requ
   expect(toUserClaims(summarizeUsers(open)).users).toMatchObject({ canWrite: 'some', regions: [STANDBY] });
 });
 
-test.each<[string, Scene, boolean, string]>([
+test.each<[string, PlacementScene, boolean, string]>([
   ['the writer is at home', {}, false, 'all'],
   ['home still passes without the writer', { writer: STANDBY }, false, 'unknown'],
   ['home may use its old database', { writer: STANDBY, oldRegion: HOME, takesRemoteWrites: true }, false, 'unknown'],
@@ -145,7 +146,7 @@ test.each<[string, Scene, boolean, string]>([
   ['only the standby can have answered', { writer: STANDBY, home: 'lost' }, false, 'all'],
   ['home is lost, and the proxy turns Muster away', { writer: STANDBY, home: 'lost' }, true, 'unknown'],
 ])('users behind a proxy: %s', (_, scene, isNameClosed, canWrite) => {
-  const placement = { ...placementOf({ ...scene, dns: [], users: 'ok' }), unlocatedUsers: { home: HOME } };
+  const placement = { ...buildPlacement({ ...scene, dns: [], users: 'ok' }), unlocatedUsers: { home: HOME } };
   const closed = { known: false, why: 'HTTP 403', code: CLOSED_CODE, at: placement.at } as const;
   expect(summarizeUsers({ ...placement, ...(isNameClosed && { users: closed }) }).canWrite).toBe(canWrite);
 });

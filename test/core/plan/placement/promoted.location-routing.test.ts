@@ -4,9 +4,9 @@ import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { areUsersInStandby } from '../../../../core/plan/placement/promoted.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
-import { config, topology } from '../../fixture.ts';
+import { buildTestConfig, buildTopology } from '../../fixture.ts';
 
-const { blog } = config().applications;
+const { blog } = buildTestConfig().applications;
 if (blog?.traffic.strategy !== 'record')
   throw new Error('muster.yaml has no application blog with the strategy record');
 const { home, standby } = blog.traffic;
@@ -29,5 +29,5 @@ test.each<[string, ApplicationConfig, Partial<Topology>, boolean]>([
   ['a failover set leads home', blog, sets(home.target, { Failover: 'PRIMARY' }), true],
 ])('decides whether a DNS answer proves that users are in the standby when %s', (_, app, facts, isProof) => {
   const traffic = known({ answer: 'standby', addresses: [] } as const);
-  expect(areUsersInStandby(app, topology('healthy', { traffic, ...facts }))).toBe(isProof);
+  expect(areUsersInStandby(app, buildTopology('healthy', { traffic, ...facts }))).toBe(isProof);
 });

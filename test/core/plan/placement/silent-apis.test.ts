@@ -3,10 +3,10 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import { CLOSED_BUT_ALIVE_CODE } from '../../../../core/plan/health/closed.ts';
 import type { HealthAnswer, RegionPlacement } from '../../../../core/plan/placement/placement.ts';
 import { isAliveBehindSilentApis } from '../../../../core/plan/placement/silent-apis.ts';
-import { later } from '../../fixture.ts';
-import { HOME, placementOf, STANDBY, withRegion } from '../../placements.ts';
+import { timeAt } from '../../fixture.ts';
+import { buildPlacement, HOME, STANDBY, withRegion } from '../../placements.ts';
 
-const at = later(0);
+const at = timeAt(0);
 const answer = (value: Omit<HealthAnswer, 'detail'>) => ({ frontDoor: { ...known({ detail: '', ...value }), at } });
 const closed = { frontDoor: { ...unknown('closed', CLOSED_BUT_ALIVE_CODE), at } };
 const stopped = { services: { web: { ...known({ desired: 0, running: 0 }), at } } };
@@ -23,6 +23,6 @@ test.each<[string, boolean, Partial<RegionPlacement>, string]>([
   ['its load balancer has no address', false, answer({ result: 'failing', hasNoAddress: true }), STANDBY],
   ['ECS answers too', false, { ...answer({ result: 'ok' }), ...stopped }, STANDBY],
 ])('a region is alive behind silent APIs if %s: %s', (_, expected, change, routedTo) => {
-  const placement = withRegion(placementOf({ home: 'lost', dns: [routedTo], users: 'ok' }), HOME, change);
+  const placement = withRegion(buildPlacement({ home: 'lost', dns: [routedTo], users: 'ok' }), HOME, change);
   expect(isAliveBehindSilentApis(placement, HOME)).toBe(expected);
 });

@@ -6,36 +6,44 @@ import { evaluateHomeSamples, type Probe, toHomeFacts } from '../../../../core/p
 import { formatRetryEffect } from '../../../../core/slack/messages/choices.ts';
 import { formatDecisionLines, REQUEST_CUTS, type RequestCut } from '../../../../core/slack/messages/decision.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
-import { setCapacity } from '../../acts.ts';
-import { readable } from '../../messages-text.ts';
-import { asked, config, over, type Scene, Streams, underWay } from '../../messages-world.ts';
+import { capacityAct } from '../../acts.ts';
+import { renderAsText } from '../../messages-text.ts';
+import {
+  endedPromote,
+  OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+  type TopologyScene,
+} from '../../messages-world.ts';
 
-const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
+const HEALTHY: TopologyScene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
 const LATE: StoreLoss = { kind: 's3-bucket', name: 'photos', loss: 'up-to', rpo_s: 1_900, how: '1840 s behind' };
-const root = (streams: Streams): string => readable(renderRootMessage(streams.operation(), config, streams.now));
+const root = (streams: OperationStreams): string =>
+  renderAsText(renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now));
 
 test('a failback that waits for data stores to replicate announces no data loss', () => {
-  const { plan, facts, ...rest } = asked(HEALTHY).operation();
+  const { plan, facts, ...rest } = requestedPromote(HEALTHY).operation();
   const back: Operation = {
     ...rest,
     plan: { ...plan, kind: 'failback', from: plan.to, to: plan.from, database: { method: 'none' } },
     facts: { ...facts, data: [LATE] },
   };
-  const first = formatDecisionLines(back, config).join('\n');
+  const first = formatDecisionLines(back, TEAM_CONFIG).join('\n');
   expect(first).toContain('*Data loss:* none. Muster waits until us-east-1 has all data, and then asks again.');
   const [round] = back.rounds;
   if (round === undefined) throw new Error('people were not asked');
   // People skipped the wait.
-  const second = formatDecisionLines({ ...back, rounds: [round, { ...round, round: 2 }] }, config).join('\n');
+  const second = formatDecisionLines({ ...back, rounds: [round, { ...round, round: 2 }] }, TEAM_CONFIG).join('\n');
   expect(second).toContain('bucket photos: at most 31 min 40 s');
 });
 
 test('a forced move says that AWS delivers a bucket’s missing objects when home recovers', () => {
-  const words = root(over({}, { data: [LATE] }));
+  const words = root(endedPromote({}, { data: [LATE] }));
   expect(words).toContain('AWS delivers missing objects when us-east-1 recovers, except failed copies.');
-  expect(root(over({}, { data: [{ ...LATE, loss: 'none' }] }))).not.toContain('AWS delivers');
+  expect(root(endedPromote({}, { data: [{ ...LATE, loss: 'none' }] }))).not.toContain('AWS delivers');
   const faults = [{ kind: 'failed', says: 'S3 could not copy 3 objects' }] as const;
-  expect(root(over({}, { data: [{ ...LATE, faults }] }))).not.toContain('AWS delivers');
+  expect(root(endedPromote({}, { data: [{ ...LATE, faults }] }))).not.toContain('AWS delivers');
 });
 
 test('the abort message says which stopped services are restarting and which could not be restored', () => {
@@ -45,14 +53,14 @@ test('the abort message says which stopped services are restarting and which cou
     value: { min: 4, desired: 6, max: 24 },
   } as const;
   const end = { outcome: 'aborted', why: 'aborted by Bo Larsen: home is back' } as const;
-  const restored = asked(HEALTHY)
+  const restored = requestedPromote(HEALTHY)
     .op('operation-undone', { done: [web], left: [] })
     .op('operation-ended', end);
   expect(root(restored)).toContain('Muster had stopped services in us-east-1. They are starting again.');
   // Home may have been lost since the plan was made.
-  expect(root(asked(HEALTHY).op('operation-ended', end))).not.toMatch(/Users (are|were) served/);
+  expect(root(requestedPromote(HEALTHY).op('operation-ended', end))).not.toMatch(/Users (are|were) served/);
   const why = { code: 'AccessDenied', says: 'AccessDenied: not allowed' };
-  const stuck = asked(HEALTHY)
+  const stuck = requestedPromote(HEALTHY)
     .op('operation-undone', { done: [], left: [{ ...web, why }] })
     .op('operation-ended', end);
   expect(root(stuck)).not.toContain('They are starting again');
@@ -62,7 +70,7 @@ test('the abort message says which stopped services are restarting and which cou
 });
 
 test('the Retry hint for routing controls says to change the blocking safety rule first', () => {
-  const { plan } = asked().operation();
+  const { plan } = requestedPromote().operation();
   const arc = { ...plan, traffic: { ...plan.traffic, strategy: 'arc' as const } };
   expect(formatRetryEffect('switch-traffic', arc, undefined)).toContain('Change a safety rule that refuses it first.');
 });
@@ -72,7 +80,7 @@ test('a pause message shows whole sentences and points to the commands in the th
     'no rule copies photos-usw2 to photos-use1, so us-east-1 lacks new objects. Run the commands in the thread, then press Retry';
   const pause = { why, commands: ['aws s3api x'], deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
   const words = root(
-    asked(HEALTHY)
+    requestedPromote(HEALTHY)
       .approve()
       .start('await-sync')
       .op('step-paused', { step: 'await-sync', ...pause }),
@@ -82,7 +90,7 @@ test('a pause message shows whole sentences and points to the commands in the th
   );
   expect(words).toContain('The thread has the commands.');
   const long = { why, deadline: pause.deadline, nonce: 'n' };
-  const cut = asked(HEALTHY)
+  const cut = requestedPromote(HEALTHY)
     .approve()
     .start('await-sync')
     .op('step-paused', { step: 'await-sync', ...long });
@@ -90,31 +98,33 @@ test('a pause message shows whole sentences and points to the commands in the th
 });
 
 test('a forced move from a healthy home warns that writes during the move are lost too', () => {
-  const { shop } = config.applications;
+  const { shop } = TEAM_CONFIG.applications;
   if (shop?.database.kind !== 'aurora-global') throw new Error('no database');
   const database = { ...shop.database, writesThrough: 'global' as const };
-  const across = { ...config, applications: { shop: { ...shop, database } } };
-  const words = root(new Streams().draft(HEALTHY, across).request('one request in five fails', 'failover').ask());
+  const across = { ...TEAM_CONFIG, applications: { shop: { ...shop, database } } };
+  const words = root(
+    new OperationStreams().draft(HEALTHY, across).request('one request in five fails', 'failover').ask(),
+  );
   expect(words).toMatch(/:warning: .*Writes to the old database in us-east-1 during the move would be lost too\./);
 });
 
 test('the message for a crashed operation gives the cause and says that users are not served', () => {
   const why = `Muster stopped half way: the execution in AWS ended as ABORTED. Nothing is rolled back, because ${'x'.repeat(200)}`;
-  const words = root(underWay().pass(60).op('operation-ended', { outcome: 'failed', why }));
+  const words = root(runningPromote().pass(60).op('operation-ended', { outcome: 'failed', why }));
   expect(words).toContain('*Muster stopped half way: the execution in AWS ended as ABORTED.*');
   expect(words).toContain('*Users are not served.* *Database writer:*');
 });
 
 test('a finished promote says that there is no standby until home replicates again', () => {
-  const moved = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
+  const moved = endedPromote({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
   expect(root(moved)).toContain('*Until the failback:* there is no standby.');
   moved.op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false }, 'muster:reconciler');
   expect(root(moved)).not.toContain('no standby');
-  expect(formatPlainSummary(moved.operation(), config, moved.now)).toContain('run /dr failback shop');
+  expect(formatPlainSummary(moved.operation(), TEAM_CONFIG, moved.now)).toContain('run /dr failback shop');
 });
 
 test('a failed move says that stopped tasks restart once the writer is back at home', () => {
-  const called = new Streams().draft(HEALTHY).request('one request in five fails', 'failover').ask().approve();
+  const called = new OperationStreams().draft(HEALTHY).request('one request in five fails', 'failover').ask().approve();
   called.start('fence', 'us-east-1').done('fence', 'users get a 503').start('promote-database');
   const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop-global', target: 'shop-west' } as const;
   called.op('step-acting', { step: 'promote-database', act, noReturn: true });
@@ -138,11 +148,11 @@ test('an abort that moved nothing does not warn people against using home', () =
     region: 'us-east-1',
     value: { min: 4, desired: 6, max: 24 },
   } as const;
-  const stopped = asked().approve().op('fence-observed', { fence: 'fenced', detail: 'nothing runs' });
+  const stopped = requestedPromote().approve().op('fence-observed', { fence: 'fenced', detail: 'nothing runs' });
   const restored = root(stopped.op('operation-undone', { done: [web], left: [] }).op('operation-ended', end));
   expect(restored).toContain('They are starting again.');
   expect(restored).not.toContain('still fenced');
-  const silent = asked().approve().start('fence', 'us-east-1').done('fence', 'no answer', 'unconfirmed');
+  const silent = requestedPromote().approve().start('fence', 'us-east-1').done('fence', 'no answer', 'unconfirmed');
   expect(root(silent.op('operation-ended', end))).not.toContain('Do not use us-east-1');
 });
 
@@ -151,7 +161,7 @@ test('a pause message shows AWS’s error text without the error code', () => {
     'AWS did not change the routing controls (ConflictException: The safety rule shop-one-region prevents this.)';
   const pause = { why, deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
   const words = root(
-    asked(HEALTHY)
+    requestedPromote(HEALTHY)
       .approve()
       .start('switch-traffic')
       .op('step-paused', { step: 'switch-traffic', ...pause }),
@@ -166,10 +176,10 @@ test('does not advise an unfence when the rollback lifts the fence', () => {
   const web = { resource: { kind: 'ecs', name: 'web' }, region: 'us-east-1' } as const;
   const showEnd = (why?: FailedAdjustment['why']) => {
     const change = { ...web, before: { desired: 6 }, after: { desired: 0 } };
-    const streams = asked()
+    const streams = requestedPromote()
       .approve()
       .start('fence', 'us-east-1')
-      .op('step-acting', { step: 'fence', act: setCapacity('web', web.region, [0, 0, 0]), noReturn: false, change })
+      .op('step-acting', { step: 'fence', act: capacityAct('web', web.region, [0, 0, 0]), noReturn: false, change })
       .op('fence-observed', { fence: 'fenced', detail: 'nothing runs' });
     if (why !== undefined) streams.op('operation-undone', { done: [], left: [{ ...web, why }] });
     return root(streams.op('operation-ended', { outcome: 'failed', why: 'it stopped' }));
@@ -186,18 +196,21 @@ test('does not advise an unfence when the rollback lifts the fence', () => {
 });
 
 test('the shortest form of an approval request still shows the maximum data loss', () => {
-  const operation = asked().operation();
+  const operation = requestedPromote().operation();
   const facts = { ...operation.facts, expectedLoss_s: { known: true, value: 2_400 } as const, lossIfStillDown_s: 50 };
   const show = (level: number, cuts: readonly RequestCut[]) =>
-    formatDecisionLines({ ...operation, facts }, config, level, cuts).join('\n');
+    formatDecisionLines({ ...operation, facts }, TEAM_CONFIG, level, cuts).join('\n');
   expect(show(0, [])).toContain('at most 40 min (50 s if home stays down)');
   expect(show(99, REQUEST_CUTS)).toContain('*Data loss:* at most 40 min of writes.');
 });
 
 test('the advice not to move and home’s recovery share one line', () => {
-  const operation = asked().pass(60).op('home-observed', { verdict: 'healthy', says: 'HTTP 200' }).operation();
+  const operation = requestedPromote()
+    .pass(60)
+    .op('home-observed', { verdict: 'healthy', says: 'HTTP 200' })
+    .operation();
   const facts = { ...operation.facts, stay: 'The standby fails too.' };
-  expect(formatDecisionLines({ ...operation, facts }, config)).toContain(
+  expect(formatDecisionLines({ ...operation, facts }, TEAM_CONFIG)).toContain(
     ':octagonal_sign: *Muster proposes not to move.* *us-east-1 is healthy again.*',
   );
 });
@@ -208,7 +221,7 @@ test.each([
   [['failing', 'failing'], 'failing', 'failing'],
 ] as const)('with RDS %j and ECS %s, a switchover’s request warns that RDS is %s', (rdsResults, ecsResult, word) => {
   const probe = (part: Probe['part'], result: Probe['result']): Probe => ({ part, result, what: '', detail: '' });
-  const operation = asked(HEALTHY).operation();
+  const operation = requestedPromote(HEALTHY).operation();
   const samples = rdsResults.map((result) => ({
     at: operation.facts.observedAt,
     probes: [
@@ -218,7 +231,7 @@ test.each([
     ],
   }));
   const facts = { ...operation.facts, verdict: 'impaired', home: toHomeFacts(evaluateHomeSamples(samples)) } as const;
-  const warning = formatDecisionLines({ ...operation, facts }, config)
+  const warning = formatDecisionLines({ ...operation, facts }, TEAM_CONFIG)
     .join()
     .match(/A switchover needs[^.]*/)?.[0];
   expect(warning).toBe(word && `A switchover needs RDS in us-east-1 (${word} now)`);
@@ -228,5 +241,5 @@ test('a forced move says once for all tables that a late write may be lost for g
   const data = ['orders', 'carts'].map(
     (name): StoreLoss => ({ kind: 'dynamodb-table', name, loss: 'not-measured', rpo_s: null, how: '' }),
   );
-  expect(root(over({}, { data })).match(/lost for good|AWS delivers/g)).toEqual(['lost for good']);
+  expect(root(endedPromote({}, { data })).match(/lost for good|AWS delivers/g)).toEqual(['lost for good']);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { formatFenceChange } from '../../../../core/slack/messages/fence-change.ts';
-import { HOME, later } from '../../fixture.ts';
+import { HOME, timeAt } from '../../fixture.ts';
 
 type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;
 
@@ -9,7 +9,7 @@ type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;
 function formatLastChange(times_s: readonly number[]): string | undefined {
   const events = times_s.map((time_s, index) => {
     const data = { fence: index % 2 === 0 ? 'fenced' : 'unknown', detail: 'throttled', atWork: [] };
-    return { type: 'fence-observed', seq: index + 1, at: later(time_s), data } as unknown as FenceEvent;
+    return { type: 'fence-observed', seq: index + 1, at: timeAt(time_s), data } as unknown as FenceEvent;
   });
   return formatFenceChange(events.at(-1) ?? expect.unreachable(), HOME, events);
 }

@@ -3,14 +3,14 @@ import type { EventData, LedgerEvent, NewEvent } from '../../../../core/engine/l
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { listFollowUps } from '../../../../core/operations/follow-ups.ts';
 import { formatFollowUp } from '../../../../core/slack/messages/follow-ups.ts';
-import { lifted, operationWith, promoted } from '../../../lambdas/reconciler/operations.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
-import { ID, timed } from '../../fixture.ts';
+import { buildOperation, fenceLiftedAt, promoted } from '../../../lambdas/reconciler/operations.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
+import { eventAt, OPERATION_ID } from '../../fixture.ts';
 
 const by = 'muster:reconciler';
-const failedOver = ended('promote-database', 300, 'done', { by: 'failover', copiedUntil: null, why: '' });
-const unpinned = ended('switch-traffic', 350, 'done', { pinned: false });
-const later = (event: NewEvent) => timed(event, 900);
+const failedOver = stepDone('promote-database', 300, 'done', { by: 'failover', copiedUntil: null, why: '' });
+const unpinned = stepDone('switch-traffic', 350, 'done', { pinned: false });
+const later = (event: NewEvent) => eventAt(event, 900);
 const rescue = (state: EventData['rescue-observed']['state']) =>
   later({ type: 'rescue-observed', by, data: { state, snapshot: 'muster-rescue-1', says: '' } });
 const kindsOf = (...newestFirst: readonly Operation[]) => listFollowUps(newestFirst).map(({ kind }) => kind);
@@ -37,19 +37,19 @@ test('each follow-up ends when the reconciler observes that it is done', () => {
   const backHome = later({ type: 'fence-lifted', by, data: { cause: 'home-writes', why: '', restores: true } });
   expect(after(backHome)).toEqual(['backup', 'snapshot']);
   // An unfence moves nothing, so the code still describes another state, and the pin still has to hold users.
-  expect(after(lifted(900))).toEqual(['code', 'backup', 'snapshot', 'pin']);
+  expect(after(fenceLiftedAt(900))).toEqual(['code', 'backup', 'snapshot', 'pin']);
 });
 
 test('a request that moved nothing leaves the list of follow-ups unchanged', () => {
-  expect(kindsOf(operationWith())).toEqual([]);
-  expect(kindsOf({ ...operationWith(), id: 'newer' }, promoted('fenced'))).toEqual(['code']);
+  expect(kindsOf(buildOperation())).toEqual([]);
+  expect(kindsOf({ ...buildOperation(), id: 'newer' }, promoted('fenced'))).toEqual(['code']);
 });
 
 test('dismissing a follow-up affects only that operation', () => {
   const dismissal = (operation: string) => [
     { type: 'follow-up-dismissed', data: { kind: 'code', operation } } as LedgerEvent,
   ];
-  expect(listFollowUps([promoted('fenced')], dismissal(ID))).toEqual([]);
+  expect(listFollowUps([promoted('fenced')], dismissal(OPERATION_ID))).toEqual([]);
   expect(listFollowUps([promoted('fenced')], dismissal('older'))).toHaveLength(1);
 });
 

@@ -17,17 +17,24 @@ import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate, packThreadLines } from '../../../../core/slack/messages/thread.ts';
 import { renderRefusalModal } from '../../../../core/slack/messages/view.ts';
 import { complaintsOfBlocks, complaintsOfView } from '../../../../simulator/slack/blocks.ts';
-import { asked, config, NONCE, type Scene, Streams, underWay } from '../../messages-world.ts';
-import { statusOf } from '../../status-world.ts';
+import {
+  NONCE,
+  OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+  type TopologyScene,
+} from '../../messages-world.ts';
+import { buildShopStatus } from '../../status-world.ts';
 import { PROMOTE_STEPS, SHOWN_STEPS } from '../../step-ids.ts';
 
 /** Long, and with everything in it that markup or UTF-16 can trip over. */
 const LONG = `${'&<>`*_~ 🚨 <!channel> '.repeat(400)}end`;
-const SCENES: readonly Scene[] = [{}, { verdict: 'healthy' }, { lag: LONG }, { status: 'failing-over' }];
+const SCENES: readonly TopologyScene[] = [{}, { verdict: 'healthy' }, { lag: LONG }, { status: 'failing-over' }];
 
 /** 40 approvers with long names and 50 services. */
 function big(): Config {
-  const shop = config.applications['shop'];
+  const shop = TEAM_CONFIG.applications['shop'];
   const web = shop?.services[0];
   if (shop === undefined || web === undefined) throw new Error('no shop');
   const people = Object.fromEntries(
@@ -38,9 +45,9 @@ function big(): Config {
   );
   const services = Array.from({ length: 50 }, (_, n) => ({ ...web, name: `service-${n}` }));
   return {
-    ...config,
+    ...TEAM_CONFIG,
     people,
-    approvals: { ...config.approvals, promote: { ...config.approvals.promote, people: 10 } },
+    approvals: { ...TEAM_CONFIG.approvals, promote: { ...TEAM_CONFIG.approvals.promote, people: 10 } },
     applications: {
       shop: { ...shop, services, traffic: { ...shop.traffic, record: `${'a'.repeat(60)}.example.com` } },
     },
@@ -50,9 +57,9 @@ function big(): Config {
 const SAID = { kind: 'unknown', words: LONG } as const;
 
 /** Every stage of an operation whose every word is too long. */
-function stages(cfg: Config, scene: Scene): readonly Streams[] {
-  const upTo = (stage: number): Streams => {
-    const streams = new Streams().draft(scene, cfg).pass(1).request(LONG);
+function stages(cfg: Config, scene: TopologyScene): readonly OperationStreams[] {
+  const upTo = (stage: number): OperationStreams => {
+    const streams = new OperationStreams().draft(scene, cfg).pass(1).request(LONG);
     if (stage > 0) streams.ask();
     if (stage > 1)
       for (let n = 0; n < 40; n += 1)
@@ -139,21 +146,21 @@ describe.each(SCENES.map((scene, n) => ({ scene, n })))('overlong texts, scenari
   });
 
   test('the plan dialog is within Slack’s limits', () => {
-    const streams = new Streams().draft(scene, cfg);
+    const streams = new OperationStreams().draft(scene, cfg);
     viewFits(renderPlanModal(streams.operation(), cfg, streams.now, LONG));
   });
 
   test('the status is within Slack’s limits', () => {
-    expect(formatStatusDetails(statusOf({ scene }, cfg)).length).toBeLessThanOrEqual(4_000);
+    expect(formatStatusDetails(buildShopStatus({ scene }, cfg)).length).toBeLessThanOrEqual(4_000);
   });
 });
 
 test('refusals and reason dialogs are within Slack’s limits', () => {
   viewFits(renderRefusalModal({ ...refuse('draft-gone', { why: LONG, application: 'shop' }) }));
-  for (const kind of ['decline', 'abort'] as const) viewFits(renderReasonModal(kind, underWay().operation(), 3));
+  for (const kind of ['decline', 'abort'] as const) viewFits(renderReasonModal(kind, runningPromote().operation(), 3));
   for (const step of PROMOTE_STEPS) {
     const pause = { step, why: LONG, deadline: '2026-11-20T23:40:00.000Z', nonce: NONCE };
-    const operation = underWay().op('step-paused', pause).operation();
+    const operation = runningPromote().op('step-paused', pause).operation();
     const state = operation.steps.get(step);
     if (state === undefined) throw new Error(`${step} is not paused`);
     for (const choice of ['retry', 'skip'] as const)
@@ -166,7 +173,7 @@ describe('a reason', () => {
   const reason = `lag < 5 s & rising: ${'home answers one request in five; '.repeat(60)}`;
 
   test('a long reason that contains `<` or `&` is truncated only at its length limit', () => {
-    const view = renderPlanModal(asked().operation(), config, '2026-11-20T23:14:10.000Z', reason);
+    const view = renderPlanModal(requestedPromote().operation(), TEAM_CONFIG, '2026-11-20T23:14:10.000Z', reason);
     const typed = view.blocks.flatMap((block) =>
       block.type === 'input' && block.block_id === 'reason' && block.element.type === 'plain_text_input'
         ? [block.element.initial_value ?? '']

@@ -6,33 +6,37 @@ import { renderLockOverride } from '../../../../core/slack/messages/locks.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { locked, set } from '../../locks.ts';
-import { readable } from '../../messages-text.ts';
-import { asked, config, Streams } from '../../messages-world.ts';
+import { renderAsText } from '../../messages-text.ts';
+import { OperationStreams, requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
 describe('a request for a locked application', () => {
   const override = { locks: locked(set('bo', 'the zone is being moved')), reason: 'users are down' };
-  const streams = new Streams().draft().pass(20);
+  const streams = new OperationStreams().draft().pass(20);
   streams.op('operation-requested', { reason: 'home is dark', choice: 'proposed', override }, 'ana').pass(3).ask();
   const operation = () => streams.operation();
   const passed = /Locked by\* Bo Larsen since .*: the zone is being moved\n.*Requested anyway:\* users are down/;
 
   test('a lock appears in the message, the notification, the approval dialog and the thread', () => {
-    const message = renderRootMessage(operation(), config, streams.now);
+    const message = renderRootMessage(operation(), TEAM_CONFIG, streams.now);
     expect(message.text).toContain('Locked by Bo Larsen: the zone is being moved. Requested anyway: users are down.');
     const short = '*Locked by Bo Larsen*: the zone is being moved. Requested anyway: users are down.';
-    expect(readable(message).split('[Approve')[0]).toContain(short);
-    expect(readable(renderApprovalModal(operation(), config, streams.now)).split('To confirm')[0]).toContain(short);
+    expect(renderAsText(message).split('[Approve')[0]).toContain(short);
+    expect(renderAsText(renderApprovalModal(operation(), TEAM_CONFIG, streams.now)).split('To confirm')[0]).toContain(
+      short,
+    );
     const history = { events: streams.events(), votes: [], headMac: '' };
-    expect(buildThreadUpdate(operation(), history, { opSeq: 0, voteSeq: 0 }, config).lines.join('\n')).toMatch(passed);
+    expect(buildThreadUpdate(operation(), history, { opSeq: 0, voteSeq: 0 }, TEAM_CONFIG).lines.join('\n')).toMatch(
+      passed,
+    );
   });
 
   test('approvers see a lock that was set after the request', () => {
     streams.pass(10).op('application-locked', { reason: 'freeze' }, 'chen');
     // With the reasons of both locks, the buttons would not fit a phone.
-    expect(readable(renderRootMessage(operation(), config, streams.now))).toMatch(
+    expect(renderAsText(renderRootMessage(operation(), TEAM_CONFIG, streams.now))).toMatch(
       /\*Locked by Bo Larsen\*\.\n.*\*Locked by Chen Wei since the request\*\./,
     );
-    expect(readable(renderApprovalModal(operation(), config, streams.now))).toMatch(
+    expect(renderAsText(renderApprovalModal(operation(), TEAM_CONFIG, streams.now))).toMatch(
       /\*Locked by Chen Wei since the request\*: freeze\./,
     );
   });
@@ -42,19 +46,19 @@ describe('a request for a locked application', () => {
       'bo had locked the application (the zone is being moved); the requester overrode the lock: users are down',
       'chen locked the application after the request (freeze)',
     ]);
-    expect(listDeviations(asked().operation())).toEqual([]);
+    expect(listDeviations(requestedPromote().operation())).toEqual([]);
   });
 });
 
 describe('the dialog for a locked application', () => {
   const locks = locked(set('ana', 'freeze'), set('bo', '*now* <!channel> `x`\nand more'));
   test('the dialog shows who locked the application and asks for a reason to override', () => {
-    const words = readable({ text: '', blocks: renderLockOverride(config, locks) });
+    const words = renderAsText({ text: '', blocks: renderLockOverride(TEAM_CONFIG, locks) });
     expect(words).toContain('*Locked by* Ana Souza since');
     expect(words).toContain('&lt;!channel&gt;');
     expect(unescapeMrkdwn(words)).toContain('*now* <!channel> `x` and more');
     expect(words).toContain('Why move it although it is locked?');
-    expect(renderLockOverride(config, [])).toEqual([]);
+    expect(renderLockOverride(TEAM_CONFIG, [])).toEqual([]);
   });
   test('the dialog stays within Slack’s limits with 30 locks of 4,000 characters each', () => {
     const many = Array.from({ length: 30 }, (_, nth) => ({
@@ -63,9 +67,9 @@ describe('the dialog for a locked application', () => {
       at: '2026-11-20T23:14:00Z',
       reason: '&'.repeat(4_000),
     }));
-    const [section, input] = renderLockOverride(config, many);
+    const [section, input] = renderLockOverride(TEAM_CONFIG, many);
     expect(section?.type === 'section' ? section.text.text.length : 0).toBeLessThanOrEqual(3_000);
-    expect(readable({ text: '', blocks: renderLockOverride(config, many) })).toMatch(/and \d+ more/);
+    expect(renderAsText({ text: '', blocks: renderLockOverride(TEAM_CONFIG, many) })).toMatch(/and \d+ more/);
     expect(input).toMatchObject({ type: 'input', block_id: 'override-30' });
   });
 });

@@ -2,21 +2,21 @@ import { describe, expect, test } from 'vitest';
 import { getDeclineEffect } from '../../../../core/engine/approvals/rounds.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { renderReasonModal } from '../../../../core/slack/messages/modals.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
-import { FAILOVER, setCapacity } from '../../acts.ts';
-import { approvedOperation, fold, later, opening, planned, timed } from '../../fixture.ts';
-import { readable } from '../../messages-text.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
+import { capacityAct, FAILOVER } from '../../acts.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, foldEvents, listRequestEvents, timeAt } from '../../fixture.ts';
+import { renderAsText } from '../../messages-text.ts';
 
-const from = planned('lost');
+const from = buildPlanAndFacts('lost');
 const asked = (isRenewal: boolean) =>
-  timed(
+  eventAt(
     {
       type: 'approval-asked',
       by: 'step:promote-database',
       data: {
         round: 2,
         planHash: 'x',
-        deadline: later(900),
+        deadline: timeAt(900),
         why: 'stuck',
         ...(isRenewal ? { isRenewal } : {}),
         nonce: 'n',
@@ -24,7 +24,7 @@ const asked = (isRenewal: boolean) =>
     },
     100,
   );
-const called = timed(
+const called = eventAt(
   {
     type: 'step-acting',
     by: 'step:promote-database',
@@ -32,27 +32,27 @@ const called = timed(
   },
   90,
 );
-const warmed = timed(
+const warmed = eventAt(
   {
     type: 'step-acting',
     by: 'step:prewarm',
-    data: { step: 'prewarm', act: setCapacity('ecs web', 'us-west-2', [4, 6, 24]) },
+    data: { step: 'prewarm', act: capacityAct('ecs web', 'us-west-2', [4, 6, 24]) },
   },
   10,
 );
-const CHECKED = ended('preflight', 80);
+const CHECKED = stepDone('preflight', 80);
 
 describe('the Decline dialog', () => {
   test.each<[string, Operation, ReturnType<typeof getDeclineEffect>, RegExp]>([
     [
       'the first request',
-      fold(opening(from.plan, from.facts)),
+      foldEvents(listRequestEvents(from.plan, from.facts)),
       'ends',
       /Decline ends .* shop stays in us-east-1\. To request it again: `\/dr promote shop`/,
     ],
     [
       'the first request, with a standby that is pre-warmed',
-      fold([...opening(from.plan, from.facts), warmed]),
+      foldEvents([...listRequestEvents(from.plan, from.facts), warmed]),
       'ends',
       /shop stays in us-east-1, and Muster restores the capacity that it changed/,
     ],
@@ -71,6 +71,6 @@ describe('the Decline dialog', () => {
     ],
   ])('the dialog describes the effect of declining %s', (_, operation, means, says) => {
     expect(getDeclineEffect(operation)).toBe(means);
-    expect(readable(renderReasonModal('decline', operation, operation.rounds.length))).toMatch(says);
+    expect(renderAsText(renderReasonModal('decline', operation, operation.rounds.length))).toMatch(says);
   });
 });

@@ -6,11 +6,11 @@ import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { formatDecisionLines } from '../../../../core/slack/messages/decision.ts';
 import { renderPlanModal } from '../../../../core/slack/messages/modals.ts';
-import { shop } from '../../fixture.ts';
-import { readable } from '../../messages-text.ts';
-import { asked, config } from '../../messages-world.ts';
+import { getShop } from '../../fixture.ts';
+import { renderAsText } from '../../messages-text.ts';
+import { requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
-const streams = asked({ verdict: 'healthy' });
+const streams = requestedPromote({ verdict: 'healthy' });
 const promote = streams.operation();
 const STALE = { arn: 'arn:aws:rds:us-east-1:111122223333:cluster:shop-east', id: 'cluster-OLD' };
 const DELETION = 'Stage 2 deletes the old database shop-east in us-east-1.';
@@ -23,8 +23,8 @@ function buildFailback(databaseChange: object, warnings: readonly string[] = [])
 }
 
 const DIALOGS = [
-  ['requester', (operation: Operation) => readable(renderPlanModal(operation, config, streams.now))],
-  ['approver', (operation: Operation) => readable(renderApprovalModal(operation, config, streams.now))],
+  ['requester', (operation: Operation) => renderAsText(renderPlanModal(operation, TEAM_CONFIG, streams.now))],
+  ['approver', (operation: Operation) => renderAsText(renderApprovalModal(operation, TEAM_CONFIG, streams.now))],
 ] as const;
 
 test.each(DIALOGS)('the %s’s first dialog of a failback names the database that stage 2 deletes', (_, read) => {
@@ -35,7 +35,7 @@ test.each(DIALOGS)('the %s’s first dialog of a failback names the database tha
 
 test('a request that lacks space omits the later deletion before it omits a warning', () => {
   const failback = buildFailback({ rebuild: { stale: STALE } }, ['shop has an open alert.']);
-  expect(formatDecisionLines(failback, config, 1)).toEqual([
+  expect(formatDecisionLines(failback, TEAM_CONFIG, 1)).toEqual([
     ':warning: shop has an open alert.',
     '*Stage 1 of 3: preparation.* No users move yet.',
   ]);
@@ -47,8 +47,8 @@ test.each(DIALOGS)('the %s’s dialog of a failback does not speak of deleting t
 
 test('a promote says who deletes the old database before a later move', () => {
   const plan = { ...promote.plan, database: { ...promote.plan.database, method: 'detach' } } as Plan;
-  const keeping = { ...shop(), database: { ...shop().database, mayDelete: false } } as ApplicationConfig;
-  expect(formatNoAbortNotice(plan, shop())).toContain('A later move to us-east-1 deletes its old database');
+  const keeping = { ...getShop(), database: { ...getShop().database, mayDelete: false } } as ApplicationConfig;
+  expect(formatNoAbortNotice(plan, getShop())).toContain('A later move to us-east-1 deletes its old database');
   expect(formatNoAbortNotice(plan, keeping)).toContain('you must first delete its old database');
 });
 

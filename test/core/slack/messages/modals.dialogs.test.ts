@@ -15,13 +15,22 @@ import {
 } from '../../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { renderRefusalModal } from '../../../../core/slack/messages/view.ts';
-import { readable } from '../../messages-text.ts';
-import { asked, choicesOf, config, ID, NONCE, type Scene, Streams, underWay } from '../../messages-world.ts';
+import { renderAsText } from '../../messages-text.ts';
+import {
+  choicesOf,
+  NONCE,
+  OPERATION_ID,
+  OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+  type TopologyScene,
+} from '../../messages-world.ts';
 import { PROMOTE_STEPS } from '../../step-ids.ts';
 
-const shop = config.applications['shop'];
+const shop = TEAM_CONFIG.applications['shop'];
 if (shop === undefined) throw new Error('no shop');
-const HEALTHY: Scene = {
+const HEALTHY: TopologyScene = {
   verdict: 'healthy',
   probes: [
     { part: 'database', what: 'database shop-east', result: 'ok', detail: 'available' },
@@ -31,37 +40,39 @@ const HEALTHY: Scene = {
 };
 
 /** Returns the dialog, and what its button shows. */
-const readWithAllSteps = (streams: Streams, operation = streams.operation()): string =>
-  [renderPlanModal(operation, config, streams.now), renderAllStepsModal(operation, streams.now)]
-    .map(readable)
+const readWithAllSteps = (streams: OperationStreams, operation = streams.operation()): string =>
+  [renderPlanModal(operation, TEAM_CONFIG, streams.now), renderAllStepsModal(operation, streams.now)]
+    .map(renderAsText)
     .join('\n');
 
 describe('the plan’s dialog', () => {
   test('the plan dialog can show each step with its region and AWS calls', () => {
-    const streams = new Streams().draft();
-    const view = renderPlanModal(streams.operation(), config, streams.now, 'home is dark');
-    expect([view.submit?.text, readable(view).split(/\s+/).length < 130]).toEqual(['Request approval', true]);
-    expect(readable(view)).toMatch(
+    const streams = new OperationStreams().draft();
+    const view = renderPlanModal(streams.operation(), TEAM_CONFIG, streams.now, 'home is dark');
+    expect([view.submit?.text, renderAsText(view).split(/\s+/).length < 130]).toEqual(['Request approval', true]);
+    expect(renderAsText(view)).toMatch(
       /Why:.*Method:.*Data loss:.*Downtime:.*You cannot abort\* once the database starts to move.*To confirm.*\[Show all steps\]$/s,
     );
     const words = readWithAllSteps(streams);
-    expect(readable(renderPlanModal(streams.operation(), config, streams.now, '', [], true))).toContain('*Steps and');
+    expect(renderAsText(renderPlanModal(streams.operation(), TEAM_CONFIG, streams.now, '', [], true))).toContain(
+      '*Steps and',
+    );
     expect(words).toContain('*Move shop from us-east-1 to us-west-2? This is a REAL promote.* Nothing has started.');
     expect(words).toContain(
       '*Promote the database*, us-west-2: `rds:FailoverGlobalCluster` (with AllowDataLoss; if it is stuck or refused, people are asked about a detach) *Point of no return.*',
     );
     expect(words).toContain('`autoscaling:UpdateAutoScalingGroup`');
-    expect(readable(view)).toContain('Why? Your reason is recorded.: home is dark');
-    expect(JSON.parse(view.private_metadata)).toEqual({ operation: ID });
+    expect(renderAsText(view)).toContain('Why? Your reason is recorded.: home is dark');
+    expect(JSON.parse(view.private_metadata)).toEqual({ operation: OPERATION_ID });
     expect(view.callback_id).toBe('promote');
   });
 
   test('dialogs and approval requests warn when one person can decide alone', () => {
     const alone = {
-      ...config,
-      approvals: { ...config.approvals, promote: { ...config.approvals.promote, people: 1 } },
+      ...TEAM_CONFIG,
+      approvals: { ...TEAM_CONFIG.approvals, promote: { ...TEAM_CONFIG.approvals.promote, people: 1 } },
     };
-    const streams = asked();
+    const streams = requestedPromote();
     const operation = streams.operation();
     const request = { ...operation.request, terms: createTerms(alone, 'promote', 'shop'), requester: 'dora' };
     for (const [show, warning] of [
@@ -69,32 +80,35 @@ describe('the plan’s dialog', () => {
       [renderApprovalModal, 'YOU DECIDE ALONE'],
       [renderRootMessage, 'ONE PERSON DECIDES ALONE'],
     ] as const) {
-      expect(readable(show({ ...operation, request }, config, streams.now))).toContain(warning);
-      expect(readable(show(operation, config, streams.now))).not.toContain('ALONE');
+      expect(renderAsText(show({ ...operation, request }, TEAM_CONFIG, streams.now))).toContain(warning);
+      expect(renderAsText(show(operation, TEAM_CONFIG, streams.now))).not.toContain('ALONE');
     }
     expect(checkSingleApprover(alone)).toMatchObject([
       { status: 'warn', what: expect.stringContaining('approvals.promote') },
     ]);
-    expect(checkSingleApprover(config)).toEqual([]);
+    expect(checkSingleApprover(TEAM_CONFIG)).toEqual([]);
   });
 
   test('the plan dialog mentions the pre-warm only if the requester is an approver', () => {
-    const draft = new Streams().draft().operation();
+    const draft = new OperationStreams().draft().operation();
     const words = (requester: string) =>
-      readable(
-        renderPlanModal({ ...draft, request: { ...draft.request, requester } }, config, draft.request.draftedAt),
+      renderAsText(
+        renderPlanModal({ ...draft, request: { ...draft.request, requester } }, TEAM_CONFIG, draft.request.draftedAt),
       );
     expect(words('ana')).toContain('Muster starts services in us-west-2 meanwhile');
     expect(words('dora')).not.toContain('meanwhile');
   });
 
   test('the plan dialog offers a choice of method only if there are several', () => {
-    const radio = (scene: Scene) =>
-      renderPlanModal(new Streams().draft(scene).operation(), config, '2026-11-20T23:14:10.000Z').blocks.flatMap(
-        (block) =>
-          block.type === 'input' && block.element.type === 'radio_buttons'
-            ? block.element.options.map((o) => o.value)
-            : [],
+    const radio = (scene: TopologyScene) =>
+      renderPlanModal(
+        new OperationStreams().draft(scene).operation(),
+        TEAM_CONFIG,
+        '2026-11-20T23:14:10.000Z',
+      ).blocks.flatMap((block) =>
+        block.type === 'input' && block.element.type === 'radio_buttons'
+          ? block.element.options.map((o) => o.value)
+          : [],
       );
     expect(choicesOf({}).map((c) => c.choice)).toEqual(['proposed']);
     expect(radio({})).toEqual([]);
@@ -103,10 +117,10 @@ describe('the plan’s dialog', () => {
 
   test('the plan dialog advises against moving when only AWS APIs fail', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
-    const streams = new Streams().draft({ parts });
-    const view = renderPlanModal(streams.operation(), config, streams.now);
+    const streams = new OperationStreams().draft({ parts });
+    const view = renderPlanModal(streams.operation(), TEAM_CONFIG, streams.now);
     const words = readWithAllSteps(streams);
-    expect(readable(view)).toContain('*Muster proposes not to move.* Muster cannot tell whether users can write');
+    expect(renderAsText(view)).toContain('*Muster proposes not to move.* Muster cannot tell whether users can write');
     expect(words).toContain('*Failed in us-east-1:* no AWS API answers');
     expect(words).toContain('*Still works in us-east-1:* application (');
     expect(words).toContain('*Unknown in us-east-1:* database 1:');
@@ -119,13 +133,13 @@ describe('the plan’s dialog', () => {
     // The message and the confirmation say it too.
     const under = streams.request('it gets worse').ask();
     for (const show of [renderRootMessage, renderApprovalModal])
-      expect(readable(show(under.operation(), config, under.now))).toContain('*Muster proposes not to move.*');
+      expect(renderAsText(show(under.operation(), TEAM_CONFIG, under.now))).toContain('*Muster proposes not to move.*');
   });
 
   test('the plan dialog and the approval request say what failed and since when', () => {
-    const streams = asked({ parts: { frontDoor: 'impaired' } });
+    const streams = requestedPromote({ parts: { frontDoor: 'impaired' } });
     for (const show of [renderRootMessage, renderApprovalModal]) {
-      const words = readable(show(streams.operation(), config, streams.now));
+      const words = renderAsText(show(streams.operation(), TEAM_CONFIG, streams.now));
       expect(words).toContain('Users get errors in us-east-1 (since 23:14 UTC).');
     }
     const words = readWithAllSteps(streams);
@@ -134,12 +148,12 @@ describe('the plan’s dialog', () => {
   });
 
   test('an updated plan dialog says that the plan changed and resets the chosen method', () => {
-    const streams = new Streams().draft({ ...HEALTHY });
-    const before = renderPlanModal(streams.operation(), config, streams.now);
+    const streams = new OperationStreams().draft({ ...HEALTHY });
+    const before = renderPlanModal(streams.operation(), TEAM_CONFIG, streams.now);
     streams.op('draft-seen-again', { choices: streams.operation().request.choices, isNews: true });
-    const after = renderPlanModal(streams.operation(), config, streams.now);
-    expect(readable(after)).toContain('The plan has changed since you opened this dialog.');
-    expect(JSON.parse(after.private_metadata)).toEqual({ operation: ID, shown: 1 });
+    const after = renderPlanModal(streams.operation(), TEAM_CONFIG, streams.now);
+    expect(renderAsText(after)).toContain('The plan has changed since you opened this dialog.');
+    expect(JSON.parse(after.private_metadata)).toEqual({ operation: OPERATION_ID, shown: 1 });
     const radios = [before, after].map((view) =>
       view.blocks.flatMap((block) =>
         block.type === 'input' && block.element.type === 'radio_buttons' ? [block.block_id] : [],
@@ -149,16 +163,16 @@ describe('the plan’s dialog', () => {
   });
 
   test('the plan dialog shows the data loss of the alternative method', () => {
-    const words = readWithAllSteps(new Streams().draft({ ...HEALTHY, lag: { lag_ms: 40, age_s: 30 } }));
+    const words = readWithAllSteps(new OperationStreams().draft({ ...HEALTHY, lag: { lag_ms: 40, age_s: 30 } }));
     expect(words).toContain('*Failover by force:* at most 1 min 31 s of writes lost');
     expect(words).toContain('*Data loss:* none: a switchover waits until us-west-2 has everything');
   });
 
   test('the abort dialog explains its effect and has only ids in its metadata', () => {
-    const view = renderReasonModal('abort', asked().operation(), 2);
+    const view = renderReasonModal('abort', requestedPromote().operation(), 2);
     expect(view.callback_id).toBe('reason');
-    expect(JSON.parse(view.private_metadata)).toEqual({ operation: ID, kind: 'abort', round: 2 });
-    expect(readable(view)).toContain('*Abort ends');
+    expect(JSON.parse(view.private_metadata)).toEqual({ operation: OPERATION_ID, kind: 'abort', round: 2 });
+    expect(renderAsText(view)).toContain('*Abort ends');
   });
 
   test.each([
@@ -178,7 +192,7 @@ describe('the plan’s dialog', () => {
         deadline: '2026-11-20T23:40:00.000Z',
         nonce: 'n',
       } as const;
-      const operation = underWay()
+      const operation = runningPromote()
         .op('step-paused', { ...pause, nonce: NONCE })
         .operation();
       const state = operation.steps.get('fence');
@@ -187,13 +201,13 @@ describe('the plan’s dialog', () => {
       const { round } = operation.rounds[0] ?? {};
       expect(view.callback_id).toBe('confirm');
       expect(JSON.parse(view.private_metadata)).toEqual({
-        operation: ID,
+        operation: OPERATION_ID,
         kind: choice,
         round,
         step: 'fence',
         nonce: NONCE,
       });
-      const words = readable(view);
+      const words = renderAsText(view);
       expect(words).toContain(`*${title} "Fence the old region" of shop?*`);
       expect(words).toMatch(/steps\.md, section \W+fence/);
       expect(words).toMatch(/\*Paused at .* because\* ECS .*channel.* refuses/);
@@ -204,7 +218,7 @@ describe('the plan’s dialog', () => {
   );
 
   test('a refusal says what happened and the next action', () => {
-    const words = readable(renderRefusalModal(refuse('reason-missing')));
+    const words = renderAsText(renderRefusalModal(refuse('reason-missing')));
     expect(words).toBe(
       'A reason is missing. Approvers read it, and it is recorded.\n*Next:* Write in a few words why.',
     );
@@ -272,19 +286,24 @@ describe('formatting', () => {
 
 test('a refusal escapes a placeholder such as <application>', () => {
   const refusal = refuse('operation-missing', { command: 'abort', running: 'shop and blog' });
-  expect(readable(renderRefusalModal(refusal))).toContain('`/dr abort &lt;application&gt;`');
+  expect(renderAsText(renderRefusalModal(refusal))).toContain('`/dr abort &lt;application&gt;`');
 });
 
 test('the approver reads the same line "Method" as the requester, above the confirmation', () => {
-  const streams = asked();
-  const [method] = /^• \*Method:.*$/m.exec(readable(renderPlanModal(streams.operation(), config, streams.now))) ?? [];
-  const [above, below] = readable(renderApprovalModal(streams.operation(), config, streams.now)).split('To confirm');
+  const streams = requestedPromote();
+  const [method] =
+    /^• \*Method:.*$/m.exec(renderAsText(renderPlanModal(streams.operation(), TEAM_CONFIG, streams.now))) ?? [];
+  const [above, below] = renderAsText(renderApprovalModal(streams.operation(), TEAM_CONFIG, streams.now)).split(
+    'To confirm',
+  );
   expect(above).toContain(method ?? expect.unreachable());
   expect(below).toMatch(/round 1\.$/m);
 });
 
 test('facts that would push a dialog’s field out of sight come after it', () => {
-  const field = renderPlanModal(asked().operation(), config, asked().now).blocks.find(({ type }) => type === 'input');
+  const field = renderPlanModal(requestedPromote().operation(), TEAM_CONFIG, requestedPromote().now).blocks.find(
+    ({ type }) => type === 'input',
+  );
   const facts = Array.from({ length: 20 }, (_, index) => `warning ${index}`);
   const blocks = renderFactsAndFields(['Move shop?'], facts, [field ?? expect.unreachable()]);
   expect(blocks.map(({ type }) => type)).toEqual(['section', 'input', 'section']);

@@ -9,31 +9,41 @@ import { countScreenRows } from '../../../../core/slack/messages/rows.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { PUT_FLAG } from '../../acts.ts';
-import { asked, config, ID, NONCE, type Streams, underWay } from '../../messages-world.ts';
+import {
+  NONCE,
+  OPERATION_ID,
+  type OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+} from '../../messages-world.ts';
 
 const NO_ACTION = 'No action is needed';
 const STAY_CLOSE = 'Stay close: Muster may need you';
-const readRoot = (streams: Streams): string => renderRootMessage(streams.operation(), config, streams.now).text;
-const listNotices = (streams: Streams, afterSeq = 0): readonly string[] =>
-  listChannelNotices(streams.operation(), streams.events(), afterSeq, config).map(({ message }) => message.text);
-const listHomeLines = (streams: Streams): readonly string[] =>
+const readRoot = (streams: OperationStreams): string =>
+  renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now).text;
+const listNotices = (streams: OperationStreams, afterSeq = 0): readonly string[] =>
+  listChannelNotices(streams.operation(), streams.events(), afterSeq, TEAM_CONFIG).map(({ message }) => message.text);
+const listHomeLines = (streams: OperationStreams): readonly string[] =>
   buildThreadUpdate(
     streams.operation(),
     { events: streams.events(), votes: [], headMac: '' },
     { opSeq: 0, voteSeq: 0 },
-    config,
+    TEAM_CONFIG,
   ).lines.filter((line) => line.includes('Probed'));
-const observeUsers = (streams: Streams, canWrite: UsersObserved['canWrite']): Streams =>
+const observeUsers = (streams: OperationStreams, canWrite: UsersObserved['canWrite']): OperationStreams =>
   streams.op('users-observed', { at: streams.now, canWrite, regions: [], routedTo: [], writer: null });
 
 describe('an unresponsive Route 53 API', () => {
   const step = 'switch-traffic';
-  const start = (): Streams => observeUsers(underWay(), 'none').done('promote-database', 'moved').start(step);
-  const accept = (streams: Streams): Streams =>
+  const start = (): OperationStreams =>
+    observeUsers(runningPromote(), 'none').done('promote-database', 'moved').start(step);
+  const accept = (streams: OperationStreams): OperationStreams =>
     streams.op('step-noted', { step, note: { kind: 'record-change-accepted', change: 'C1' } });
 
   test('the thread says that the move depends on us-east-1 until Route 53 accepts the change', () => {
-    const lose = (streams: Streams): Streams => streams.op('home-observed', { verdict: 'lost', says: 'probed' });
+    const lose = (streams: OperationStreams): OperationStreams =>
+      streams.op('home-observed', { verdict: 'lost', says: 'probed' });
     expect(listHomeLines(lose(accept(lose(start()))))).toEqual([
       expect.stringMatching(/the move needs Route 53’s API there$/),
       expect.stringMatching(/The move does not need it$/),
@@ -42,9 +52,9 @@ describe('an unresponsive Route 53 API', () => {
 });
 
 describe('a detached database', () => {
-  const promote = (standalone: boolean): Streams => {
+  const promote = (standalone: boolean): OperationStreams => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone };
-    return underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
+    return runningPromote().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
   };
 
   test('after a detach, the message asks to update the database address until verification passes', () => {
@@ -67,7 +77,7 @@ describe('a detached database', () => {
     (isDetached, verdict, text, hasButton) => {
       const streams = promote(isDetached).pass(60).op('home-observed', { verdict, says: '' });
       streams.op('step-paused', { step: 'verify', why: 'HTTP 503', nonce: NONCE, deadline: '2027', isStalled: true });
-      const root = renderRootMessage(streams.operation(), config, streams.now);
+      const root = renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now);
       expect(root.text).toMatch(text);
       expect(JSON.stringify(root.blocks).includes('modal:move-back')).toBe(hasButton);
     },
@@ -97,9 +107,10 @@ describe('a detached database', () => {
 });
 
 test('the thread stops offering Abort once the abort stream records a point of no return', () => {
-  const observe = (streams: Streams): Streams => streams.op('home-observed', { verdict: 'impaired', says: 'probed' });
-  const streams = observe(asked().approve()).pass(1);
-  streams.append(`abort#us-west-2#${ID}`, {
+  const observe = (streams: OperationStreams): OperationStreams =>
+    streams.op('home-observed', { verdict: 'impaired', says: 'probed' });
+  const streams = observe(requestedPromote().approve()).pass(1);
+  streams.append(`abort#us-west-2#${OPERATION_ID}`, {
     type: 'no-return',
     by: 'muster',
     data: { step: 'switch-traffic', how: 'called', act: PUT_FLAG },
@@ -111,8 +122,8 @@ test('the thread stops offering Abort once the abort stream records a point of n
 });
 
 describe('a skipped traffic switch', () => {
-  const skip = (): Streams =>
-    observeUsers(underWay(), 'none')
+  const skip = (): OperationStreams =>
+    observeUsers(runningPromote(), 'none')
       .done('promote-database', 'moved')
       .done('switch-traffic', 'skipped', 'skipped')
       .start('verify');
@@ -132,7 +143,7 @@ describe('a skipped traffic switch', () => {
     const operation = streams
       .op('step-paused', { step: 'verify', why, nonce: NONCE, deadline: streams.now })
       .operation();
-    const lines = formatTopLines(operation, config, getPhase(operation, config, streams.now));
+    const lines = formatTopLines(operation, TEAM_CONFIG, getPhase(operation, TEAM_CONFIG, streams.now));
     expect(lines.join('\n')).toMatch(/not finished after 10 min.*Read the thread first/s);
     // The reason gives way, and the instructions stay.
     expect(lines.join('\n')).toMatch(/by hand.*\*Retry\*.*\*Skip\*/s);
@@ -147,7 +158,7 @@ describe('a skipped traffic switch', () => {
 });
 
 test('notifies approvers once when Muster cannot observe the application during a planned move', () => {
-  const observeNothing = (streams: Streams): Streams =>
+  const observeNothing = (streams: OperationStreams): OperationStreams =>
     streams.pass(60).op('users-observed', {
       at: streams.now,
       canWrite: 'none',
@@ -156,7 +167,7 @@ test('notifies approvers once when Muster cannot observe the application during 
       writer: null,
       isHomeUnchecked: true,
     });
-  const streams = observeNothing(underWay({ verdict: 'healthy' }));
+  const streams = observeNothing(runningPromote({ verdict: 'healthy' }));
   expect(listNotices(streams)).toEqual([expect.stringMatching(/<@U0BO>.*cannot observe shop.*us-east-1.*may be lost/)]);
   expect(readRoot(streams)).toContain('STS gives no credentials');
   const toldSeq = streams.events().length;
@@ -165,11 +176,11 @@ test('notifies approvers once when Muster cannot observe the application during 
 });
 
 test('advises not to wait for a failback that is still preparing home while users are down', () => {
-  const readAction = (streams: Streams): string => {
+  const readAction = (streams: OperationStreams): string => {
     const operation = streams.operation();
     return formatActionLines({ ...operation, plan: { ...operation.plan, kind: 'failback', forced: false } }).join();
   };
-  const streams = asked().approve().start('await-sync');
+  const streams = requestedPromote().approve().start('await-sync');
   expect(readAction(streams), 'users were down at the request').toContain('needs a second approval');
   expect(readAction(observeUsers(streams.pass(60), 'all'))).toContain(NO_ACTION);
   expect(readAction(observeUsers(streams.pass(60), 'none'))).toMatch(/^\*Do not wait for this move.*status shop/);
@@ -178,7 +189,7 @@ test('advises not to wait for a failback that is still preparing home while user
 
 test('does not say that no action is needed while a change keeps failing', () => {
   const step = 'scale-out';
-  const streams = observeUsers(asked().approve().start(step).pass(60), 'all');
+  const streams = observeUsers(requestedPromote().approve().start(step).pass(60), 'all');
   streams.op('step-looked', { step, says: 'InternalFailure', isChangeFailing: true });
   expect(readRoot(streams)).toMatch(/InternalFailure.*Stay close/s);
   expect(readRoot(streams.op('step-looked', { step, says: 'starting' }))).toContain(NO_ACTION);
@@ -188,14 +199,14 @@ test.each([
   ['preflight', {}],
   ['scale-out', { isStalled: true }],
 ] as const)('does not say that no action is needed while %s holds the move', (step, flags) => {
-  const streams = observeUsers(asked().approve().start(step).pass(60), 'all');
+  const streams = observeUsers(requestedPromote().approve().start(step).pass(60), 'all');
   expect(readRoot(streams)).toContain(NO_ACTION);
   expect(readRoot(streams.op('step-looked', { step, says: 'the standby fails', ...flags }))).toContain(STAY_CLOSE);
 });
 
 test('does not say that no action is needed while the gate is closed', () => {
   const step = 'fence';
-  const streams = observeUsers(asked().approve().start(step).pass(60), 'all');
+  const streams = observeUsers(requestedPromote().approve().start(step).pass(60), 'all');
   streams.op('step-noted', { step, note: { kind: 'gate-closed', says: 'the standby fails' } });
   expect(readRoot(streams)).toContain(STAY_CLOSE);
   expect(readRoot(streams.op('step-noted', { step, note: { kind: 'gate-opened' } }))).toContain(NO_ACTION);

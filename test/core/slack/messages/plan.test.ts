@@ -5,14 +5,14 @@ import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import type { PlanChoice } from '../../../../core/engine/ledger/ledger.ts';
 import { buildPlanData } from '../../../../core/features/status/plan.ts';
 import { formatPlanPreview, formatPlanRefusal } from '../../../../core/slack/messages/plan.ts';
-import { choicesOf, config, type Scene } from '../../messages-world.ts';
+import { choicesOf, TEAM_CONFIG, type TopologyScene } from '../../messages-world.ts';
 
 const AT = '2026-11-20T23:14:00.000Z';
-const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
-const shop = config.applications['shop'];
+const HEALTHY: TopologyScene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
+const shop = TEAM_CONFIG.applications['shop'];
 if (shop === undefined) throw new Error('no shop');
 
-function choices(scene: Scene): readonly [PlanChoice, ...PlanChoice[]] {
+function choices(scene: TopologyScene): readonly [PlanChoice, ...PlanChoice[]] {
   const [first, ...others] = choicesOf(scene);
   if (first === undefined) throw new Error('no plan');
   return [first, ...others];
@@ -20,7 +20,7 @@ function choices(scene: Scene): readonly [PlanChoice, ...PlanChoice[]] {
 
 test('a plan shows every call, the other methods, its hash, and how to request it', () => {
   const offered = choices(HEALTHY);
-  const text = formatPlanPreview(offered, AT, createTerms(config, 'promote', 'shop'));
+  const text = formatPlanPreview(offered, AT, createTerms(TEAM_CONFIG, 'promote', 'shop'));
   expect(text).toMatch(
     /^\*REAL promote of shop from us-east-1 to us-west-2, if you requested it now\.\* Nothing has started/,
   );
@@ -33,7 +33,7 @@ test('a plan shows every call, the other methods, its hash, and how to request i
 
 test('the plan preview names another application that shares an affected cache', () => {
   const caches = [{ globalDatastore: 'ldgnf-both', home: 'both-use1', standby: 'both-usw2' }];
-  const terms = { ...createTerms(config, 'promote', 'shop'), app: { ...shop, caches } };
+  const terms = { ...createTerms(TEAM_CONFIG, 'promote', 'shop'), app: { ...shop, caches } };
   const told = (region?: string): string => {
     const neighbour = { application: 'blog', kind: 'Global Datastore' as const, name: 'ldgnf-both' };
     const neighbours = [{ ...neighbour, ...(region === undefined ? {} : { region }) }];
@@ -72,7 +72,7 @@ test.each([
   ['no move without services', { oneRegion: ['stock'] }, [], false],
 ])('the plan advises a shorter deregistration delay for %s', (_, change, services, isAdvised) => {
   const [choice] = choices(HEALTHY);
-  const terms = { ...createTerms(config, 'promote', 'shop'), app: { ...shop, services } };
+  const terms = { ...createTerms(TEAM_CONFIG, 'promote', 'shop'), app: { ...shop, services } };
   const text = formatPlanPreview([{ ...choice, plan: { ...choice.plan, ...change } }], AT, terms);
   expect(text.includes('deregistration delay in us-east-1')).toBe(isAdvised);
 });

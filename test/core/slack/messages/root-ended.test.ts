@@ -8,37 +8,47 @@ import { toLedgerExportLine } from '../../../../core/features/report/export.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { formatNextActionAdvice } from '../../../../core/slack/messages/next-command.ts';
 import { formatEndedLines } from '../../../../core/slack/messages/root-ended.ts';
-import { asked, config, ID, NONCE, over, type Streams, topologyOf, underWay } from '../../messages-world.ts';
-import { statusOf } from '../../status-world.ts';
+import {
+  endedPromote,
+  NONCE,
+  OPERATION_ID,
+  type OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+  topologyOf,
+} from '../../messages-world.ts';
+import { buildShopStatus } from '../../status-world.ts';
 
 const [HOME, STANDBY] = ['us-east-1', 'us-west-2'];
 const FAILBACK = { kind: 'failback', from: STANDBY, to: HOME, forced: false } as const;
 
 const formatEnd = (operation: Operation): string =>
-  formatEndedLines(operation, operation.ended ?? expect.unreachable(), config).join('\n');
+  formatEndedLines(operation, operation.ended ?? expect.unreachable(), TEAM_CONFIG).join('\n');
 
-function withPlan(streams: Streams, change: Partial<Plan>): Operation {
+function withPlan(streams: OperationStreams, change: Partial<Plan>): Operation {
   const operation = streams.operation();
   return { ...operation, plan: { ...operation.plan, ...change } };
 }
 
-const skip = (streams: Streams, step: StepId, why: string): Streams =>
+const skip = (streams: OperationStreams, step: StepId, why: string): OperationStreams =>
   streams
     .start(step)
     .op('step-paused', { step, why, nonce: NONCE, deadline: streams.now })
     .done(step, 'skipped by Bo Larsen: no time', 'skipped');
 
-const abort = (streams: Streams): Streams => streams.op('operation-ended', { outcome: 'aborted', why: 'aborted' });
+const abort = (streams: OperationStreams): OperationStreams =>
+  streams.op('operation-ended', { outcome: 'aborted', why: 'aborted' });
 
 test('the final message says where to find the follow-ups that do not fit', () => {
   const toDo = ['disable one', 'disable two', 'disable three'];
-  const streams = over({}, { toDo });
+  const streams = endedPromote({}, { toDo });
   const operation = streams.operation();
-  const text = formatEndedLines(operation, operation.ended ?? expect.unreachable(), config).join('\n');
+  const text = formatEndedLines(operation, operation.ended ?? expect.unreachable(), TEAM_CONFIG).join('\n');
   expect(text).toContain(
     'Read 1 more under `toDo` in the output of `npx --no-install muster ledger export --since 2026-11-20`.',
   );
-  const end = streams.records.get(`op#us-west-2#${ID}`)?.at(-1) ?? expect.unreachable();
+  const end = streams.records.get(`op#us-west-2#${OPERATION_ID}`)?.at(-1) ?? expect.unreachable();
   expect(JSON.parse(toLedgerExportLine(end))).toMatchObject({
     at: expect.stringMatching(/^2026-11-20/),
     data: { report: { toDo } },
@@ -46,7 +56,7 @@ test('the final message says where to find the follow-ups that do not fit', () =
 });
 
 test('the final message first asks to move users manually if the traffic step was skipped', () => {
-  const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
+  const streams = runningPromote().pass(200).done('promote-database', 'the writer is in us-west-2');
   skip(
     streams,
     'switch-traffic',
@@ -65,16 +75,16 @@ test('the final message first asks to move users manually if the traffic step wa
 
 test('an aborted live drill advises a promote only if home has failed', () => {
   const drill = { forced: false, drill: { isLive: true } } as const;
-  const healthy = withPlan(abort(asked({ verdict: 'healthy' })), drill);
+  const healthy = withPlan(abort(requestedPromote({ verdict: 'healthy' })), drill);
   expect(formatEnd(healthy)).toContain('Run `/dr drill shop live` to request it again');
   const lost = { ...healthy, lostRegion: { region: HOME, since: healthy.request.draftedAt } };
-  const askedToForce = withPlan(abort(asked()), drill);
+  const askedToForce = withPlan(abort(requestedPromote()), drill);
   for (const operation of [lost, askedToForce])
     expect(formatEnd(operation)).toContain('us-east-1 has failed during the drill. Run `/dr promote shop`');
 });
 
 test('calls the failback the second half of a live drill only if home has not failed', () => {
-  const streams = asked({ verdict: 'healthy' }).op('operation-ended', { outcome: 'succeeded', why: '' });
+  const streams = requestedPromote({ verdict: 'healthy' }).op('operation-ended', { outcome: 'succeeded', why: '' });
   const healthy = withPlan(streams, { forced: false, drill: { isLive: true } });
   expect(formatNextActionAdvice(healthy)).toContain('as the second half of the drill');
   const lost = { ...healthy, lostRegion: { region: HOME, since: streams.now } };
@@ -82,24 +92,24 @@ test('calls the failback the second half of a live drill only if home has not fa
 });
 
 test('an aborted failback advises retrying once the unreachable home region responds', () => {
-  const streams = abort(asked());
+  const streams = abort(requestedPromote());
   const operation = { ...withPlan(streams, FAILBACK), lostRegion: { region: HOME, since: streams.now } };
   expect(formatEnd(operation)).toContain('When us-east-1 answers again, run `/dr failback shop`');
 });
 
 test('an unfinished failback warns that the standby keeps its full capacity and cost', () => {
   const KEPT = 'us-west-2 keeps its full capacity, at full cost, until a failback succeeds.';
-  const moved = () => underWay().done('promote-database', 'moved');
-  const fail = (streams: Streams) => streams.op('operation-ended', { outcome: 'failed', why: 'failed' });
+  const moved = () => runningPromote().done('promote-database', 'moved');
+  const fail = (streams: OperationStreams) => streams.op('operation-ended', { outcome: 'failed', why: 'failed' });
   // The recorded intent is that of a forced promote, so the plan must tell.
-  const asFailback = (streams: Streams): Operation => ({ ...withPlan(streams, FAILBACK), rounds: [] });
+  const asFailback = (streams: OperationStreams): Operation => ({ ...withPlan(streams, FAILBACK), rounds: [] });
   expect(formatEnd(asFailback(fail(moved())))).toContain(KEPT);
   expect(formatEnd(asFailback(abort(moved())))).toContain(KEPT);
   const service = { kind: 'ecs', name: 'web' } as const;
   const act = { kind: 'set-capacity', service, region: STANDBY, capacity: { min: 0, desired: 0, max: 24 } } as const;
   const stopped = moved().start('stop-writes').op('step-acting', { step: 'stop-writes', act });
   const replaced = moved().op('operation-ended', { outcome: 'failed', why: 'paused', replacedBy: 'promote-2' });
-  for (const streams of [fail(stopped), replaced, abort(asked()), over()])
+  for (const streams of [fail(stopped), replaced, abort(requestedPromote()), endedPromote()])
     expect(formatEnd(asFailback(streams))).not.toContain('full capacity');
   expect(formatEnd(fail(moved()).operation())).not.toContain('full capacity');
 });
@@ -107,7 +117,7 @@ test('an unfinished failback warns that the standby keeps its full capacity and 
 test('an aborted failback names the snapshot and the settings of a database that it has begun to delete', () => {
   const left = ['the parameter group team'];
   const data = { snapshot: 'muster-stale-1', at: null, since: null, shape: { cluster: {}, instances: [], left } };
-  const keep = () => asked().op('step-done', { step: 'snapshot-stale', outcome: 'done', detail: '', data });
+  const keep = () => requestedPromote().op('step-done', { step: 'snapshot-stale', outcome: 'done', detail: '', data });
   const act = { kind: 'delete-instance', instance: 'shop-east' } as const;
   const beginDeletion = () => keep().op('step-acting', { step: 'delete-stale', act, noReturn: false });
   const recreated = beginDeletion()
@@ -125,15 +135,15 @@ test('an aborted failback names the snapshot and the settings of a database that
 
 test('a finished failback asks to copy data manually if the wait for replication was skipped', () => {
   const why = 'no enabled rule copies files-west to files-east. Run the commands';
-  const text = formatEnd(withPlan(skip(over(), 'await-sync', why), FAILBACK));
+  const text = formatEnd(withPlan(skip(endedPromote(), 'await-sync', why), FAILBACK));
   expect(text).toContain(
     '*Copy to us-east-1 the data that only us-west-2 has.* The step was skipped: no enabled rule copies files-west to files-east.',
   );
-  expect(formatEnd(withPlan(abort(skip(asked(), 'await-sync', why)), FAILBACK))).not.toContain('Copy to');
+  expect(formatEnd(withPlan(abort(skip(requestedPromote(), 'await-sync', why)), FAILBACK))).not.toContain('Copy to');
 });
 
 test('only the status prints a stale standby’s delete commands, and only while home is healthy', () => {
-  const streams = over();
+  const streams = endedPromote();
   const standbyCommands = ['aws rds delete-db-instance'];
   const planned = streams.operation().plan.database;
   if (planned.method === 'none') expect.unreachable();
@@ -153,7 +163,7 @@ test('only the status prints a stale standby’s delete commands, and only while
     });
     const stale = known({ ...base.database.value, members: [], standbyCluster });
     const topology = { ...base, database: isSeen ? stale : unknown('no answer') };
-    const followUp = statusOf({ topology, recent: [served] }).followUps.find(({ kind }) => kind === 'standby');
+    const followUp = buildShopStatus({ topology, recent: [served] }).followUps.find(({ kind }) => kind === 'standby');
     return followUp?.kind === 'standby' ? (followUp.commands ?? []) : undefined;
   };
   expect((['healthy', 'impaired', 'lost'] as const).map((verdict) => findCommands(verdict))).toEqual([
@@ -167,14 +177,14 @@ test('only the status prints a stale standby’s delete commands, and only while
 test('the final message does not ask to restore a resource that another operation uses', () => {
   const web = { resource: { kind: 'ecs', name: 'web' }, region: STANDBY, value: '1' } as const;
   const formatWith = (why: FailedAdjustment['why']) =>
-    formatEnd(abort(asked().op('operation-undone', { done: [], left: [{ ...web, why }] })).operation());
+    formatEnd(abort(requestedPromote().op('operation-undone', { done: [], left: [{ ...web, why }] })).operation());
   expect(formatWith({ code: 'Busy', says: 'later' })).toContain('Restore this yourself');
   expect(formatWith({ code: 'in-use', operation: 'failback-1' })).not.toContain('Restore this yourself');
 });
 
 test('a drill that fails on a closed standby listener reports readiness as unknown', () => {
   const formatWith = (check: DrillStepCheck) => {
-    const streams = asked().op('step-done', {
+    const streams = requestedPromote().op('step-done', {
       step: 'health-checks',
       outcome: 'done',
       detail: '',
@@ -193,7 +203,7 @@ test.each([
 ])(
   'after the writer moves back home, decides whether to warn that users in %s are in another region: %s',
   (region, areApart) => {
-    const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
+    const streams = runningPromote().pass(200).done('promote-database', 'the writer is in us-west-2');
     skip(streams, 'switch-traffic', 'Route 53 refuses');
     const users = {
       at: streams.pass(60).now,

@@ -12,12 +12,22 @@ import { evaluateGate } from '../../../../core/engine/runner/gate.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
-import { config, fold, later, NONCE, opening, planned, timed, vote, YAML } from '../../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  EXAMPLE_YAML,
+  eventAt,
+  foldEvents,
+  listRequestEvents,
+  NONCE,
+  timeAt,
+} from '../../fixture.ts';
 
 const PROMOTE = { people: 2, alone_after_minutes: 20 };
-const alone = config((raw) => Object.assign(raw['approvals'] as object, { promote: PROMOTE }));
+const alone = buildTestConfig((raw) => Object.assign(raw['approvals'] as object, { promote: PROMOTE }));
 
-type Events = Parameters<typeof fold>[0];
+type Events = Parameters<typeof foldEvents>[0];
 
 /** People are asked at second 6, unanswered at 906, and asked again at 907: until 1,807. */
 function askedTwice(
@@ -27,27 +37,27 @@ function askedTwice(
   votes: Events = [],
 ): Operation {
   const terms = createTerms(of, 'promote', 'shop');
-  const { plan, facts } = planned('lost', { terms });
-  const [drafted, requested, asked] = opening(plan, facts, 'ana', terms);
+  const { plan, facts } = buildPlanAndFacts('lost', { terms });
+  const [drafted, requested, asked] = listRequestEvents(plan, facts, 'ana', terms);
   if (drafted === undefined || requested === undefined || asked?.event.type !== 'approval-asked') throw new Error('so');
-  const again = { ...asked.event.data, round: 2, deadline: later(1_807) };
+  const again = { ...asked.event.data, round: 2, deadline: timeAt(1_807) };
   const events = [
     drafted,
     requested,
     asked,
-    timed(
+    eventAt(
       { type: 'approval-decided', by: 'muster', data: { round: 1, decision, by: [], votes: { seq: 0, mac: '' } } },
       906,
     ),
-    timed({ type: 'approval-asked', by: 'step:read-approval', data: again }, 907),
+    eventAt({ type: 'approval-asked', by: 'step:read-approval', data: again }, 907),
     ...more,
   ];
-  return fold(events, votes);
+  return foldEvents(events, votes);
 }
 
 const judged = (operation: Operation, seconds: number, slackUser = 'U0ANA', of = alone) => {
   const wanted = { slackUser, choice: 'approve-alone', round: 2, nonce: NONCE, step: undefined, reason: 'no' } as const;
-  const judgement = evaluateVote(createVotingContext(of, operation), wanted, later(seconds));
+  const judgement = evaluateVote(createVotingContext(of, operation), wanted, timeAt(seconds));
   return judgement.accepted ? 'accepted' : judgement.refusal.code;
 };
 
@@ -65,9 +75,9 @@ describe('solo approval', () => {
 
   test('solo approval is refused while every attempt to page the approvers has failed', () => {
     const paged = (round: number, seconds: number) =>
-      timed({ type: 'approval-paged', by: 'muster', data: { round, stage: 1, stages: 2, why: '' } }, seconds);
+      eventAt({ type: 'approval-paged', by: 'muster', data: { round, stage: 1, stages: 2, why: '' } }, seconds);
     const failed = (round: number, seconds: number) =>
-      timed({ type: 'approval-page-failed', by: 'muster', data: { round, stage: 1, error: '' } }, seconds);
+      eventAt({ type: 'approval-page-failed', by: 'muster', data: { round, stage: 1, error: '' } }, seconds);
     const judgeAfter = (...pages: Events) => judged(askedTwice(alone, 'expired', pages), FROM_S);
     expect(judgeAfter(paged(2, 910), failed(2, 911))).toBe('alone-not-paged');
     expect(judgeAfter(paged(2, 910), failed(2, 911), paged(2, 980))).toBe('accepted');
@@ -75,9 +85,9 @@ describe('solo approval', () => {
   });
 
   test('solo approval is refused unless muster.yaml allowed it at the time of the request', () => {
-    expect(judged(askedTwice(config()), FROM_S, 'U0ANA', config())).toBe(NO);
+    expect(judged(askedTwice(buildTestConfig()), FROM_S, 'U0ANA', buildTestConfig())).toBe(NO);
     // A later deployment that allows it changes nothing for a running operation.
-    expect(judged(askedTwice(config()), FROM_S)).toBe(NO);
+    expect(judged(askedTwice(buildTestConfig()), FROM_S)).toBe(NO);
   });
 
   test('another approver’s answer restarts the wait for solo approval', () => {
@@ -86,7 +96,7 @@ describe('solo approval', () => {
 
   test('solo approval is refused in the middle of an operation', () => {
     const done = { step: 'preflight' as const, outcome: 'done' as const, detail: '' };
-    const checked = timed({ type: 'step-done', by: 'step:preflight', data: done }, 908);
+    const checked = eventAt({ type: 'step-done', by: 'step:preflight', data: done }, 908);
     expect(judged(askedTwice(alone, 'expired', [checked]), FROM_S)).toBe(NO);
   });
 
@@ -109,45 +119,45 @@ describe('solo approval', () => {
 
 describe('a solo vote', () => {
   const voted = (seconds: number, of = alone, more: Events = []) => {
-    const { plan } = getCurrentRound(askedTwice(of)) ?? planned();
-    const given = vote('ana', 'approve-alone', seconds, plan, { round: 2, reason: 'no one answers' });
+    const { plan } = getCurrentRound(askedTwice(of)) ?? buildPlanAndFacts();
+    const given = castVote('ana', 'approve-alone', seconds, plan, { round: 2, reason: 'no one answers' });
     return askedTwice(of, 'expired', more, [given]);
   };
   const state = (operation: Operation) => {
     const round = getCurrentRound(operation);
-    return round && evaluateQuorum(createVotingContext(alone, operation), round, later(1_700));
+    return round && evaluateQuorum(createVotingContext(alone, operation), round, timeAt(1_700));
   };
 
   test('a solo vote completes the quorum only after the waiting period', () => {
     expect(state(voted(FROM_S))).toMatchObject({ state: 'approved', by: ['ana'] });
     expect(state(voted(FROM_S - 1))).toMatchObject({ state: 'pending' });
-    expect(state(voted(FROM_S, config()))).toMatchObject({ state: 'pending' });
+    expect(state(voted(FROM_S, buildTestConfig()))).toMatchObject({ state: 'pending' });
   });
 
   test('a solo approval starts the steps and is announced in the message', () => {
     const decided = { round: 2, decision: 'approved' as const, by: ['ana'], votes: { seq: 0, mac: '' } };
-    const paused = { step: 'verify' as const, why: 'no', deadline: later(3_000), nonce: NONCE };
+    const paused = { step: 'verify' as const, why: 'no', deadline: timeAt(3_000), nonce: NONCE };
     const approved = voted(FROM_S, alone, [
-      timed({ type: 'approval-decided', by: 'muster', data: decided }, FROM_S),
-      timed({ type: 'step-paused', by: 'step:verify', data: paused }, 1_300),
+      eventAt({ type: 'approval-decided', by: 'muster', data: decided }, FROM_S),
+      eventAt({ type: 'step-paused', by: 'step:verify', data: paused }, 1_300),
     ]);
-    expect(evaluateGate(alone, approved, 'promote-database', later(1_300))).toEqual({ do: 'run' });
-    expect(JSON.stringify(renderRootMessage(approved, alone, later(1_301)))).toContain(
+    expect(evaluateGate(alone, approved, 'promote-database', timeAt(1_300))).toEqual({ do: 'run' });
+    expect(JSON.stringify(renderRootMessage(approved, alone, timeAt(1_301)))).toContain(
       '*Ana Souza approved this ALONE:*',
     );
     const press = { slackUser: 'U0ANA', round: 2, nonce: NONCE, step: 'verify', reason: undefined } as const;
     const of = (choice: 'retry' | 'skip') =>
-      evaluateVote(createVotingContext(alone, approved), { ...press, choice }, later(1_302)).accepted;
+      evaluateVote(createVotingContext(alone, approved), { ...press, choice }, timeAt(1_302)).accepted;
     expect([of('retry'), of('skip')]).toEqual([true, false]);
   });
 
   test('the solo approval dialog shows a warning and asks for the region and a reason', () => {
-    const text = JSON.stringify(renderApprovalModal(askedTwice(), alone, later(FROM_S), true));
+    const text = JSON.stringify(renderApprovalModal(askedTwice(), alone, timeAt(FROM_S), true));
     expect(text).toMatch(/YOU DECIDE ALONE.*To confirm, type us-west-2.*Why\?/);
-    expect(JSON.stringify(renderRootMessage(askedTwice(), alone, later(950)))).toContain('approve-alone shop');
-    expect(JSON.stringify(renderRootMessage(askedTwice(config()), config(), later(950)))).not.toContain(
-      'approve-alone',
-    );
+    expect(JSON.stringify(renderRootMessage(askedTwice(), alone, timeAt(950)))).toContain('approve-alone shop');
+    expect(
+      JSON.stringify(renderRootMessage(askedTwice(buildTestConfig()), buildTestConfig(), timeAt(950))),
+    ).not.toContain('approve-alone');
   });
 });
 
@@ -155,7 +165,7 @@ test.each([
   ['without paging, no one would be told', 20, /^paging:\n(?: .*\n)+/m, /configure paging/],
   ['after the last request there is nothing left to approve', 30, undefined, /write less than 30/],
 ])('invalid settings for solo approval are refused: %s', (_, minutes, without, fix) => {
-  const text = YAML.replace('promote: { people: 2,', `promote: { people: 2, alone_after_minutes: ${minutes},`);
+  const text = EXAMPLE_YAML.replace('promote: { people: 2,', `promote: { people: 2, alone_after_minutes: ${minutes},`);
   const result = parseConfig(without === undefined ? text : text.replace(without, ''));
   expect(result.ok ? '' : result.failure.map((one) => formatConfigProblem(one)).join('\n')).toMatch(fix);
 });

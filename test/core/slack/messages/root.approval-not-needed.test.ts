@@ -6,11 +6,11 @@ import { evaluateGate } from '../../../../core/engine/runner/gate.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { buttonsOf } from '../../messages-text.ts';
-import { choicesOf, config, NONCE, underWay } from '../../messages-world.ts';
+import { choicesOf, NONCE, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
 /** The failover was stuck, so people are asked about the detach. Then it ends by itself. */
 function endedByItself() {
-  const streams = underWay().pass(700);
+  const streams = runningPromote().pass(700);
   const [choice] = choicesOf();
   if (choice === undefined) throw new Error('no plan');
   const { plan, facts } = choice;
@@ -38,20 +38,20 @@ test('an approval request about a step closes when the step ends', () => {
   const streams = endedByItself();
   const operation = streams.operation();
   expect(getCurrentRound(operation)?.decision?.outcome).toBe('not-needed');
-  expect(buttonsOf(renderRootMessage(operation, config, streams.now)).map((one) => one.action_id)).not.toContain(
+  expect(buttonsOf(renderRootMessage(operation, TEAM_CONFIG, streams.now)).map((one) => one.action_id)).not.toContain(
     'approve',
   );
   const history = { events: streams.events(), votes: streams.votes(), headMac: '' };
-  const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, config);
+  const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, TEAM_CONFIG);
   expect(lines.filter((one) => one.includes('No approval is needed any more'))).toHaveLength(1);
-  expect(evaluateGate(config, operation, 'switch-traffic', streams.now)).toEqual({ do: 'run' });
+  expect(evaluateGate(TEAM_CONFIG, operation, 'switch-traffic', streams.now)).toEqual({ do: 'run' });
 });
 
 test.each(['approve', 'extend'] as const)(
   'a vote to %s is refused with its reason once approval is no longer needed',
   (choice) => {
     const streams = endedByItself();
-    const judged = evaluateVote(createVotingContext(config, streams.operation()), voteOf(choice), streams.now);
+    const judged = evaluateVote(createVotingContext(TEAM_CONFIG, streams.operation()), voteOf(choice), streams.now);
     expect(judged).toMatchObject({ accepted: false, refusal: { code: 'request-not-needed' } });
   },
 );

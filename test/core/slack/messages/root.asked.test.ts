@@ -7,11 +7,19 @@ import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts'
 import { formatApprovalPage } from '../../../../core/slack/messages/page.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
-import { sources } from '../../../contract/sources.ts';
-import { buttonsOf, readable } from '../../messages-text.ts';
-import { asked, choicesOf, config, NONCE, type Scene, type Streams, underWay } from '../../messages-world.ts';
+import { listSources } from '../../../contract/sources.ts';
+import { buttonsOf, renderAsText } from '../../messages-text.ts';
+import {
+  choicesOf,
+  NONCE,
+  type OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+  type TopologyScene,
+} from '../../messages-world.ts';
 
-const HEALTHY: Scene = {
+const HEALTHY: TopologyScene = {
   verdict: 'healthy',
   probes: [
     { part: 'database', what: 'database shop-east', result: 'ok', detail: 'available' },
@@ -21,7 +29,7 @@ const HEALTHY: Scene = {
 };
 
 /** People are asked about another plan than the one that was requested. */
-function askedAbout(streams: Streams, method: string, why: string): Streams {
+function askedAbout(streams: OperationStreams, method: string, why: string): OperationStreams {
   const choice = choicesOf(HEALTHY).find(({ plan }) => plan.database.method === method);
   if (choice === undefined) throw new Error(`no ${method} is possible`);
   const { plan, planHash, facts } = choice;
@@ -31,27 +39,30 @@ function askedAbout(streams: Streams, method: string, why: string): Streams {
 }
 
 /** Every state in which people are asked. */
-const STATES: readonly (readonly [string, () => Streams])[] = [
-  ['the first round', () => asked()],
-  ['the first round of a planned move', () => asked(HEALTHY)],
-  ['an extended round', () => asked().pass(30).vote('bo', 'extend')],
+const STATES: readonly (readonly [string, () => OperationStreams])[] = [
+  ['the first round', () => requestedPromote()],
+  ['the first round of a planned move', () => requestedPromote(HEALTHY)],
+  ['an extended round', () => requestedPromote().pass(30).vote('bo', 'extend')],
   [
     'a second round about the same plan',
     () =>
-      asked()
+      requestedPromote()
         .pass(901)
         .op('approval-decided', { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } })
         .ask('no approver answered'),
   ],
-  ['a second round about another plan', () => askedAbout(asked(HEALTHY).pass(60), 'failover', 'home died meanwhile')],
+  [
+    'a second round about another plan',
+    () => askedAbout(requestedPromote(HEALTHY).pass(60), 'failover', 'home died meanwhile'),
+  ],
   [
     'a second round after the approval of another plan',
-    () => askedAbout(asked(HEALTHY).pass(60).approve().pass(5), 'failover', 'the writer changed'),
+    () => askedAbout(requestedPromote(HEALTHY).pass(60).approve().pass(5), 'failover', 'the writer changed'),
   ],
   [
     'a fallback, while a step of the other branch is paused',
     () =>
-      askedAbout(underWay(HEALTHY).pass(700), 'failover', 'the switchover is stuck')
+      askedAbout(runningPromote(HEALTHY).pass(700), 'failover', 'the switchover is stuck')
         .start('scale-out')
         .op('step-paused', {
           step: 'scale-out',
@@ -60,13 +71,13 @@ const STATES: readonly (readonly [string, () => Streams])[] = [
           nonce: 'n',
         }),
   ],
-  ['a fallback, midway', () => askedAbout(underWay(HEALTHY).pass(700), 'failover', 'the switchover is stuck')],
+  ['a fallback, midway', () => askedAbout(runningPromote(HEALTHY).pass(700), 'failover', 'the switchover is stuck')],
 ];
 
 test('a paused parallel step shows no Retry button until the pending approval is decided', () => {
   const streams = STATES.find(([name]) => name.includes('other branch is paused'))?.[1]();
   if (streams === undefined) throw new Error('no such state');
-  const text = JSON.stringify(renderRootMessage(streams.operation(), config, streams.now).blocks);
+  const text = JSON.stringify(renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now).blocks);
   expect(text).toMatch(/"action_id":"approve".*Next to decide: \\"Scale out/);
   expect(text).not.toContain('"action_id":"retry"');
 });
@@ -91,7 +102,7 @@ describe.each(STATES)('%s', (_, state) => {
   }
 
   test('every message with an Approve button shows the hash and the plan that are voted on', () => {
-    const message = renderRootMessage(operation, config, streams.now);
+    const message = renderRootMessage(operation, TEAM_CONFIG, streams.now);
     for (const one of [message, toFallbackMessage(message)]) {
       expect(buttonsOf(one).map((button) => button.action_id)).toContain('approve');
       const approve = buttonsOf(one).find((button) => button.action_id === 'approve');
@@ -99,13 +110,13 @@ describe.each(STATES)('%s', (_, state) => {
       expect(one.text).toContain(`Plan ${votedOn}: ${getGenericMethodTitle(plan.database.method)}.`);
       expectAsked(one.text);
     }
-    const words = readable(message);
+    const words = renderAsText(message);
     expect([...words.matchAll(/plan `([0-9a-f]{12})`/g)].map(([, hash]) => hash)).toEqual([votedOn]);
   });
 
   test('the approval dialog shows the plan and its hash, and carries the round’s nonce', () => {
-    const view = renderApprovalModal(operation, config, streams.now);
-    const words = readable(view);
+    const view = renderApprovalModal(operation, TEAM_CONFIG, streams.now);
+    const words = renderAsText(view);
     expect(words).toContain(`this plan only: \`${votedOn}\`, round ${round.round}.`);
     expectAsked(words);
     expect(JSON.parse(view.private_metadata)).toEqual({
@@ -116,22 +127,22 @@ describe.each(STATES)('%s', (_, state) => {
     });
     const asksForRegion = plan.database.method === 'failover';
     expect(view.blocks.some((block) => block.type === 'input' && block.block_id === 'region')).toBe(asksForRegion);
-    expect(JSON.stringify(renderRootMessage(operation, config, streams.now))).not.toContain(round.nonce);
+    expect(JSON.stringify(renderRootMessage(operation, TEAM_CONFIG, streams.now))).not.toContain(round.nonce);
   });
 
   test('the pager text, terminal summary and thread show the plan that is voted on', () => {
-    const line = formatPlainSummary(operation, config, streams.now);
+    const line = formatPlainSummary(operation, TEAM_CONFIG, streams.now);
     expectAsked(line);
-    expectAsked(formatApprovalPage(operation, config, line, 'no approver answered').text);
+    expectAsked(formatApprovalPage(operation, TEAM_CONFIG, line, 'no approver answered').text);
     const history = { events: streams.events(), votes: streams.votes(), headMac: '' };
-    const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, config);
+    const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, TEAM_CONFIG);
     const newest = lines.findLast((one) => one.includes('Approval is needed'));
     expect(newest).toContain(`round ${round.round}, plan \`${votedOn}\``);
   });
 });
 
 test('only root-buttons.ts creates an Approve button', () => {
-  const files = sources().filter(
+  const files = listSources().filter(
     ({ path, text }) => path.startsWith('core/') && /[bB]utton\(\s*(operation, )?'approve'/.test(text),
   );
   expect(files.map(({ path }) => path)).toEqual(['core/slack/messages/root-buttons.ts']);
@@ -139,11 +150,11 @@ test('only root-buttons.ts creates an Approve button', () => {
 
 test('the request about a stuck switchover explains what Approve and Decline do', () => {
   const stuck = askedAbout(
-    asked(HEALTHY).pass(60).approve().done('preflight', 'x'),
+    requestedPromote(HEALTHY).pass(60).approve().done('preflight', 'x'),
     'failover',
     'the switchover is stuck',
   );
-  const words = readable(renderRootMessage(stuck.operation(), config, stuck.now));
+  const words = renderAsText(renderRootMessage(stuck.operation(), TEAM_CONFIG, stuck.now));
   expect(words).toContain(
     '*What changed:* the switchover is stuck. *Approve* forces a failover instead. *Decline* keeps waiting.',
   );

@@ -3,9 +3,9 @@ import { context, header, section } from '../../../../core/engine/format/block-k
 import { toMessage } from '../../../../core/engine/format/message.ts';
 import { renderClosedPauseReply } from '../../../../core/slack/messages/pause-reply.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
-import { config, over } from '../../messages-world.ts';
+import { endedPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
-const streams = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
+const streams = endedPromote({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
 
 test('a message’s plain text drops markup and keeps names and commands intact', () => {
   const { text } = toMessage([
@@ -18,15 +18,20 @@ test('a message’s plain text drops markup and keeps names and commands intact'
 });
 
 test('the DONE message is brief in Slack and lists every follow-up in the terminal', () => {
-  expect(renderRootMessage(streams.operation(), config, streams.now).text).toBe(
+  expect(renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now).text).toBe(
     'DONE: REAL promote of shop to us-west-2. <@U0ANA> <@U0BO> shop serves users from us-west-2. Downtime: at least 6 min 12 s. Writes lost: unknown, not measured. By 2026-11-21 23:15:33 UTC: to list lost rows, restore a temporary database copy. Production stays untouched. See Details. Until the failback: there is no standby. Do not use us-east-1, and do not apply your infrastructure code. Nothing else is needed now.',
   );
-  expect(formatPlainSummary(streams.operation(), config, streams.now)).toMatch(
+  expect(formatPlainSummary(streams.operation(), TEAM_CONFIG, streams.now)).toMatch(
     /1\. Do not use us-east-1 yet\..*muster-rescue-\*.*\d\. There is no standby now\. .*\/dr failback shop/,
   );
 });
 
 test('the message for a closed pause says that it is closed', () => {
-  const reply = renderClosedPauseReply(streams.operation(), { step: 'verify', at: streams.now }, config, streams.now);
+  const reply = renderClosedPauseReply(
+    streams.operation(),
+    { step: 'verify', at: streams.now },
+    TEAM_CONFIG,
+    streams.now,
+  );
   expect(reply?.text).toMatch(/^CLOSED: .* The question of .*\.$/);
 });

@@ -11,7 +11,7 @@ import { hiddenButtons } from '../../../../sandbox/rehearsal/invariants/people-a
 import { dialogFaults, messageFaults } from '../../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import type { Message, View } from '../../../../simulator/slack/model.ts';
 import { renderMessage } from '../../../../simulator/slack/render.ts';
-import { choicesOf, config, NONCE, Streams } from '../../messages-world.ts';
+import { choicesOf, NONCE, OperationStreams, TEAM_CONFIG } from '../../messages-world.ts';
 
 const SILENT_ROUTE_53 = choicesOf()[0]?.facts.warnings?.find((one) => one.includes('Route 53')) ?? '';
 const SUSPENDED =
@@ -52,13 +52,13 @@ const AGAIN = [
 test.each(CASES.flatMap((one) => AGAIN.map((again) => ({ ...one, ...again }))))(
   'a repeated request is short enough to read at a glance: $people people, $method, $warnings',
   ({ people, data, warnings, why, method, more }) => {
-    const promote = { ...config.approvals.promote, people, requesterCounts: people > 1 };
-    const ours = { ...config, approvals: { ...config.approvals, promote } };
+    const promote = { ...TEAM_CONFIG.approvals.promote, people, requesterCounts: people > 1 };
+    const ours = { ...TEAM_CONFIG, approvals: { ...TEAM_CONFIG.approvals, promote } };
     const [proposed] = choicesOf({}, ours);
     if (proposed === undefined) throw new Error('no plan');
     const facts = { ...proposed.facts, warnings: more.length > 0 ? more : warnings, data };
     const plan = { ...proposed.plan, database: { ...proposed.plan.database, method } } as Plan;
-    const streams = new Streams()
+    const streams = new OperationStreams()
       .op('operation-drafted', {
         kind: 'promote',
         application: 'shop',
@@ -96,7 +96,7 @@ test.each(['await-sync', 'stop-writes', 'scale-out', 'switch-traffic', 'verify']
   'the message about a paused %s is short enough to read at a glance',
   (step) => {
     const why = `${'no more words fit '.repeat(6)}. Then press Retry`;
-    const streams = new Streams()
+    const streams = new OperationStreams()
       .draft()
       .request()
       .ask()
@@ -105,14 +105,17 @@ test.each(['await-sync', 'stop-writes', 'scale-out', 'switch-traffic', 'verify']
       .approve()
       .start(step)
       .op('step-paused', { step, why, commands: ['aws x'], deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' });
-    const message = { ...renderRootMessage(streams.operation(), config, streams.now), files: [] } as unknown as Message;
+    const message = {
+      ...renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now),
+      files: [],
+    } as unknown as Message;
     expect(messageFaults(message)).toEqual([]);
   },
 );
 
 test('the message asks about one paused step at a time, oldest first', () => {
   const pause = { why: 'us-west-2 does not answer', deadline: '2026-11-20T23:40:00.000Z', nonce: 'n' };
-  const streams = new Streams()
+  const streams = new OperationStreams()
     .draft()
     .request()
     .ask()
@@ -122,7 +125,10 @@ test('the message asks about one paused step at a time, oldest first', () => {
     .op('step-paused', { step: 'scale-out', ...pause })
     .pass(5)
     .op('step-paused', { step: 'fence', ...pause });
-  const message = { ...renderRootMessage(streams.operation(), config, streams.now), files: [] } as unknown as Message;
+  const message = {
+    ...renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now),
+    files: [],
+  } as unknown as Message;
   expect([...messageFaults(message), ...hiddenButtons(message)]).toEqual([]);
   expect(renderMessage(message)).toMatch(/"Scale out" in .* is paused[\s\S]*Next to decide: "Fence the old region"/);
 });
@@ -131,20 +137,22 @@ test('warnings that do not fit above the buttons move to the approval dialog', (
   const [proposed] = choicesOf();
   if (proposed === undefined) throw new Error('no plan');
   const facts = { ...proposed.facts, warnings: [SILENT_ROUTE_53, SUSPENDED, ENDPOINT_CHANGE_NOTICE, WRITES_ON] };
-  const streams = new Streams().draft().request().ask();
+  const streams = new OperationStreams().draft().request().ask();
   const asked = streams.operation();
   const operation = { ...asked, facts, rounds: asked.rounds.map((round) => ({ ...round, facts })) };
-  const message = { ...renderRootMessage(operation, config, streams.now), files: [] } as unknown as Message;
+  const message = { ...renderRootMessage(operation, TEAM_CONFIG, streams.now), files: [] } as unknown as Message;
   expect([...messageFaults(message), ...hiddenButtons(message)]).toEqual([]);
   expect(renderMessage(message)).toMatch(/Users cannot move until .* Approve shows \d more warnings?\./);
-  expect(JSON.stringify(renderApprovalModal(operation, config, streams.now))).toContain('Writes to the old database');
+  expect(JSON.stringify(renderApprovalModal(operation, TEAM_CONFIG, streams.now))).toContain(
+    'Writes to the old database',
+  );
 });
 
 test.each([
-  ['a request', new Streams().draft().request().ask(), 'Requested and approved by Ana Souza'],
+  ['a request', new OperationStreams().draft().request().ask(), 'Requested and approved by Ana Souza'],
   [
     'a pause',
-    new Streams()
+    new OperationStreams()
       .draft()
       .request()
       .ask()
@@ -154,7 +162,7 @@ test.each([
     'plan `',
   ],
 ])('footnotes add no rows to the message for %s', (_, streams, kept) => {
-  const root = renderRootMessage(streams.operation(), config, streams.now);
+  const root = renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now);
   const noted = withFootnote(
     withFootnote(root, 'Replaces an earlier message.'),
     ':warning: Muster cannot write in #incidents.',
@@ -169,8 +177,8 @@ test.each([
 });
 
 test('a question that fills the screen still fits with a footnote', () => {
-  const streams = new Streams().draft().request().ask();
-  const { text, blocks } = renderRootMessage(streams.operation(), config, streams.now);
+  const streams = new OperationStreams().draft().request().ask();
+  const { text, blocks } = renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now);
   const buttons = blocks.filter(({ type }) => type === 'actions');
   const footer = context('`promote-shop-20261120-0315-6016` · plan `0053e65a82c6`, round 2');
   const full = { text, blocks: [section('a fact\n'.repeat(11 - buttons.length).trim()), ...buttons, footer] };

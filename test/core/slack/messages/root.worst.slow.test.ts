@@ -15,7 +15,7 @@ import { hiddenButtons } from '../../../../sandbox/rehearsal/invariants/people-a
 import { dialogFaults, messageFaults } from '../../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import type { Message, View } from '../../../../simulator/slack/model.ts';
 import { renderMessage } from '../../../../simulator/slack/render.ts';
-import { asked, config, NONCE, Streams, underWay } from '../../messages-world.ts';
+import { NONCE, OperationStreams, requestedPromote, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
 const NOW = '2026-11-20T23:16:00.000Z';
 const LATER = '2026-11-20T23:40:00.000Z';
@@ -24,17 +24,20 @@ const LOCK = { seq: 1, by: 'dora', at: NOW, reason: fill(300) };
 
 /** As many approvers as a message mentions, with ids as long as Slack's, and an on-call group. */
 const LARGE_TEAM = {
-  ...config,
-  slack: { ...config.slack, onCallGroup: 'S0123456789' },
+  ...TEAM_CONFIG,
+  slack: { ...TEAM_CONFIG.slack, onCallGroup: 'S0123456789' },
   people: {
-    ...config.people,
+    ...TEAM_CONFIG.people,
     ...Object.fromEntries(
-      [1, 2, 3, 4, 5, 6].map((n) => [`p${n}`, { ...config.people['bo'], name: `P ${n}`, slack: [`U012345678${n}`] }]),
+      [1, 2, 3, 4, 5, 6].map((n) => [
+        `p${n}`,
+        { ...TEAM_CONFIG.people['bo'], name: `P ${n}`, slack: [`U012345678${n}`] },
+      ]),
     ),
   },
 } as Config;
 const TEAMS = [
-  ['three approvers', config],
+  ['three approvers', TEAM_CONFIG],
   ['nine approvers and an on-call group', LARGE_TEAM],
 ] as const;
 
@@ -95,13 +98,13 @@ const arm = chain(
   changeApp({ armed: { veto_s: 300 } }),
   changeRequest(() => ({ requester: MUSTER_IDENTITY })),
 );
-const askAgain = (decision: 'approved' | 'expired', streams = asked()): Operation =>
+const askAgain = (decision: 'approved' | 'expired', streams = requestedPromote()): Operation =>
   streams
     .op('approval-decided', { round: 1, decision, by: [], votes: { seq: 0, mac: '' } })
     .ask(fill(140))
     .operation();
 const askToMoveBack = (): Operation =>
-  asked({ verdict: 'healthy' })
+  requestedPromote({ verdict: 'healthy' })
     .approve()
     .done('scale-out', '', 'skipped')
     .pass(60)
@@ -118,12 +121,12 @@ const FAILBACK = { kind: 'failback', from: 'us-west-2', to: 'us-east-1' } satisf
 
 /** Each kind of request, what can come on top of it, and what it must show whatever comes. */
 const REQUESTS: readonly (readonly [string, Operation, readonly Change[], readonly RegExp[]])[] = [
-  ['a first request', asked().operation(), FORCED, FORCED_LOSS],
+  ['a first request', requestedPromote().operation(), FORCED, FORCED_LOSS],
   ['a repeated request', askAgain('expired'), FORCED, FORCED_LOSS],
   ['a drill that became real', beginAsDrill(askAgain('approved')), FORCED, [...FORCED_LOSS, /This is REAL now/]],
   [
     'a fallback in a drill',
-    chain(beginAsDrill, changePlan({}, { method: 'detach' }))(underWay().ask(fill(140)).operation()),
+    chain(beginAsDrill, changePlan({}, { method: 'detach' }))(runningPromote().ask(fill(140)).operation()),
     FORCED,
     [...FORCED_LOSS, /This is REAL now/, /detaches the standby instead/],
   ],
@@ -133,13 +136,18 @@ const REQUESTS: readonly (readonly [string, Operation, readonly Change[], readon
     FORCED,
     [/Forced move/, /at most 15 min/],
   ],
-  ['an armed announcement', arm(asked().operation()), [warn, lockLater, recover], [/Press Decline/, /Data loss/]],
+  [
+    'an armed announcement',
+    arm(requestedPromote().operation()),
+    [warn, lockLater, recover],
+    [/Press Decline/, /Data loss/],
+  ],
   [
     'an armed move that is held',
     chain(
       arm,
       changeRound(() => ({ armedHold: { says: fill(80), at: NOW } })),
-    )(asked().operation()),
+    )(requestedPromote().operation()),
     [warn, lockLater, recover, refuse],
     [...FORCED_LOSS, /does not move it by itself/],
   ],
@@ -148,14 +156,14 @@ const REQUESTS: readonly (readonly [string, Operation, readonly Change[], readon
     chain(
       changePlan({ drill: { isLive: true } }),
       changeApp({ drill: { isolate: { for_minutes: 10 } } }),
-    )(asked({ verdict: 'healthy' }).operation()),
+    )(requestedPromote({ verdict: 'healthy' }).operation()),
     ANY_REQUEST,
     [/Data loss/],
   ],
   [
     'a deletion',
     changePlan(FAILBACK, { rebuild: { stale: {}, deletion: { despiteClients: true } } })(
-      askAgain('approved', asked({ verdict: 'healthy' })),
+      askAgain('approved', requestedPromote({ verdict: 'healthy' })),
     ),
     ANY_REQUEST,
     [/DELETES the database shop-west.*after its snapshot is lost/],
@@ -199,25 +207,25 @@ const APPROVALS = [
   approveAs({ choice: 'approve-alone', identity: 'ana' }),
   approveAs({ choice: 'armed', identity: MUSTER_IDENTITY }),
 ];
-const observeUsers = (streams: Streams, writer: string | null): Streams =>
+const observeUsers = (streams: OperationStreams, writer: string | null): OperationStreams =>
   streams
     .pass(5)
     .op('users-observed', { at: streams.now, canWrite: 'some', regions: ['us-east-1'], routedTo: [], writer });
-const beforeNoReturn = (): Streams => observeUsers(asked().approve(), null);
-const leaveUsersBehind = (): Streams =>
-  observeUsers(underWay().done('switch-traffic', 'skipped', 'skipped'), 'us-west-2');
+const beforeNoReturn = (): OperationStreams => observeUsers(requestedPromote().approve(), null);
+const leaveUsersBehind = (): OperationStreams =>
+  observeUsers(runningPromote().done('switch-traffic', 'skipped', 'skipped'), 'us-west-2');
 const detach: Change = (operation) => ({
   ...operation,
   plan: { ...operation.plan, database: { ...operation.plan.database, method: 'detach' } } as Plan,
 });
 
-const PAUSES: readonly (readonly [StepId, () => Streams])[] = [
+const PAUSES: readonly (readonly [StepId, () => OperationStreams])[] = [
   ['preflight', beforeNoReturn],
   ['await-sync', beforeNoReturn],
   ['fence', beforeNoReturn],
   ['stop-writes', beforeNoReturn],
   ['own-capacity', beforeNoReturn],
-  ['switch-traffic', () => observeUsers(underWay(), 'us-west-2')],
+  ['switch-traffic', () => observeUsers(runningPromote(), 'us-west-2')],
   ['verify', leaveUsersBehind],
   ['own-served', leaveUsersBehind],
 ];
@@ -255,7 +263,7 @@ test.each(TEAMS.flatMap(([size, team]) => PAUSES.map(([step, begin]) => ({ size,
 );
 
 test('locks are listed below the first field of a plan’s dialog if they would hide it', () => {
-  const dialog = renderPlanModal(new Streams().draft().operation(), config, NOW, '', [LOCK, LOCK, LOCK]);
+  const dialog = renderPlanModal(new OperationStreams().draft().operation(), TEAM_CONFIG, NOW, '', [LOCK, LOCK, LOCK]);
   expect(listDialogFaults(dialog)).toEqual([]);
   expect(JSON.stringify(dialog).match(/Locked by/g)).toHaveLength(3);
 });
@@ -263,7 +271,7 @@ test('locks are listed below the first field of a plan’s dialog if they would 
 test.each(TEAMS)('a group’s approval request fits the screen, for %s', (_, team) => {
   const members = ['checkout', 'invoices', 'shipping', 'accounts'].map((name) => {
     const application = `${name}-service-production`;
-    const operation = chain(askTeam(team), warn, changePlan({ application }))(asked().operation());
+    const operation = chain(askTeam(team), warn, changePlan({ application }))(requestedPromote().operation());
     return { ...operation, id: application, application };
   });
   const group = {

@@ -2,12 +2,17 @@ import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { formatDecisionLines } from '../../../../core/slack/messages/decision.ts';
 import { getApprovalStage } from '../../../../core/slack/messages/stage.ts';
-import { asked, config, type Streams } from '../../messages-world.ts';
+import { type OperationStreams, requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
-const askToMoveUsers = (scaleOut: 'done' | 'skipped'): Streams =>
-  asked({ verdict: 'healthy' }).approve().done('scale-out', '', scaleOut).pass(60).start('preflight').ask('users move');
+const askToMoveUsers = (scaleOut: 'done' | 'skipped'): OperationStreams =>
+  requestedPromote({ verdict: 'healthy' })
+    .approve()
+    .done('scale-out', '', scaleOut)
+    .pass(60)
+    .start('preflight')
+    .ask('users move');
 
-function toFailback(streams: Streams): Operation {
+function toFailback(streams: OperationStreams): Operation {
   const operation = streams.operation();
   return { ...operation, plan: { ...operation.plan, kind: 'failback', from: 'us-west-2', to: 'us-east-1' } };
 }
@@ -29,15 +34,15 @@ test.each([
     const streams = askToMoveUsers('skipped')
       .op('approval-decided', { round: 2, decision, by: [], votes: { seq: 0, mac: '' } })
       .ask('it is asked again');
-    expect(formatDecisionLines(toFailback(streams), config).join('\n')).toMatch(text);
+    expect(formatDecisionLines(toFailback(streams), TEAM_CONFIG).join('\n')).toMatch(text);
     expect(getApprovalStage(toFailback(streams)) !== undefined).toBe(decision === 'expired');
   },
 );
 
 test('a warning in a failback’s first stage leaves the loss and the downtime in place, unless space is short', () => {
-  const failback = toFailback(asked({ verdict: 'healthy' }));
+  const failback = toFailback(requestedPromote({ verdict: 'healthy' }));
   const warned = { ...failback, facts: { ...failback.facts, warnings: ['shop has an open alert'] } };
 
-  expect(formatDecisionLines(warned, config).join('\n')).toMatch(/open alert.*Data loss:\* none.*Downtime later/s);
-  expect(formatDecisionLines(warned, config, 1).join('\n')).not.toContain('Data loss');
+  expect(formatDecisionLines(warned, TEAM_CONFIG).join('\n')).toMatch(/open alert.*Data loss:\* none.*Downtime later/s);
+  expect(formatDecisionLines(warned, TEAM_CONFIG, 1).join('\n')).not.toContain('Data loss');
 });

@@ -2,29 +2,34 @@ import { expect, test } from 'vitest';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
-import { config, NONCE, type Streams, underWay } from '../../messages-world.ts';
+import { NONCE, type OperationStreams, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
 const HOME = 'us-east-1';
 const DEADLINE = '2099-01-01T00:00:00.000Z';
 
-const pause = (streams: Streams, step: StepId, more: { readonly lostRegion?: string } = {}): Streams =>
+const pause = (
+  streams: OperationStreams,
+  step: StepId,
+  more: { readonly lostRegion?: string } = {},
+): OperationStreams =>
   streams.pass(10).op('step-paused', { step, why: 'it is stuck', deadline: DEADLINE, nonce: NONCE, ...more });
-const observeHome = (streams: Streams, isLost: boolean): Streams =>
+const observeHome = (streams: OperationStreams, isLost: boolean): OperationStreams =>
   streams.pass(10).op('region-observed', { region: HOME, isLost });
 
-const pauseForLostHome = (): Streams => pause(observeHome(underWay(), true), 'promote-database', { lostRegion: HOME });
-function askForLostHome(): Streams {
+const pauseForLostHome = (): OperationStreams =>
+  pause(observeHome(runningPromote(), true), 'promote-database', { lostRegion: HOME });
+function askForLostHome(): OperationStreams {
   const question = { round: 2, planHash: 'forced', deadline: DEADLINE, why: 'lost', nonce: NONCE, lostRegion: HOME };
-  return observeHome(underWay(), true).op('approval-asked', question, 'step:promote-database');
+  return observeHome(runningPromote(), true).op('approval-asked', question, 'step:promote-database');
 }
 
 /** Returns whether the newest event notifies people of a pause, in a thread that has all before it. */
-function isPauseNotified(streams: Streams): boolean {
+function isPauseNotified(streams: OperationStreams): boolean {
   const [operation, events] = [streams.operation(), streams.events()];
-  const phase = getPhase(operation, config, streams.now);
+  const phase = getPhase(operation, TEAM_CONFIG, streams.now);
   const cursor = { opSeq: events.at(-2)?.seq ?? 0, voteSeq: 0 };
   const history = { events, votes: streams.votes(), headMac: '' };
-  const { notification } = buildThreadUpdate(operation, history, cursor, config, { phase, postedAt_ms: 0 });
+  const { notification } = buildThreadUpdate(operation, history, cursor, TEAM_CONFIG, { phase, postedAt_ms: 0 });
   return phase.phase === 'paused' && notification?.shouldNotify === true;
 }
 

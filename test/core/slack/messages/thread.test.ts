@@ -6,16 +6,27 @@ import { addSeconds } from '../../../../core/plan/loss.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { formatUncountedVote } from '../../../../core/slack/messages/thread-votes.ts';
-import { chain, config, fold, ID, later, opening, planned, timed, vote } from '../../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  chainEvents,
+  eventAt,
+  foldEvents,
+  listRequestEvents,
+  OPERATION_ID,
+  timeAt,
+} from '../../fixture.ts';
 
 /** What people read of an event. A change without a line is invisible to them. */
-const { plan, facts } = planned('lost');
-const before = opening(plan, facts);
-const line = (event: NewEvent, more: readonly ReturnType<typeof timed>[] = []): string | undefined => {
-  const events = [...before, ...more, timed(event, 100)];
-  const records = chain(`op#us-west-2#${ID}`, events).map((record) => record.event);
+const { plan, facts } = buildPlanAndFacts('lost');
+const before = listRequestEvents(plan, facts);
+const line = (event: NewEvent, more: readonly ReturnType<typeof eventAt>[] = []): string | undefined => {
+  const events = [...before, ...more, eventAt(event, 100)];
+  const records = chainEvents(`op#us-west-2#${OPERATION_ID}`, events).map((record) => record.event);
   const told = { opSeq: events.length - 1, voteSeq: 0 };
-  return buildThreadUpdate(fold(events), { events: records, votes: [], headMac: 'h' }, told, config()).lines[0];
+  return buildThreadUpdate(foldEvents(events), { events: records, votes: [], headMac: 'h' }, told, buildTestConfig())
+    .lines[0];
 };
 const step = 'verify' as const;
 const by = 'step:verify';
@@ -88,7 +99,7 @@ describe('an operation’s Slack thread', () => {
     ],
     [
       'a pause',
-      of('step-paused', { step, why: 'HTTP 503', deadline: later(9_000), nonce: 'n' }),
+      of('step-paused', { step, why: 'HTTP 503', deadline: timeAt(9_000), nonce: 'n' }),
       /is paused and needs a decision\* by .*: HTTP 503\.$/,
     ],
     [
@@ -96,7 +107,7 @@ describe('an operation’s Slack thread', () => {
       of('step-paused', {
         step,
         why: `run aws ${'--flag value '.repeat(60)}--last`,
-        deadline: later(9_000),
+        deadline: timeAt(9_000),
         nonce: 'n',
       }),
       /aws (--flag value ){60}--last/,
@@ -205,7 +216,7 @@ describe('an operation’s Slack thread', () => {
   });
 
   test('the thread does not offer Abort when home recovers after the point of no return', () => {
-    const gone = timed(of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' }), 90);
+    const gone = eventAt(of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' }), 90);
     for (const verdict of ['healthy', 'impaired'] as const) {
       const said = line(of('home-observed', { verdict, says: 'x' }), [gone]);
       expect(said).toMatch(/\.\* X\. The move is past its point of no return$/);
@@ -217,9 +228,18 @@ describe('an operation’s Slack thread', () => {
     const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop-global', target: 'shop-west' } as const;
     const called = of('step-acting', { step: 'promote-database', act, noReturn: true });
     const moved = of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' });
-    const events = [...before, ...[back, called, back, moved].map((event, nth) => timed(event, 100 + nth))];
-    const history = { events: chain(`op#us-west-2#${ID}`, events).map(({ event }) => event), votes: [], headMac: 'h' };
-    const { lines } = buildThreadUpdate(fold(events), history, { opSeq: before.length, voteSeq: 0 }, config());
+    const events = [...before, ...[back, called, back, moved].map((event, nth) => eventAt(event, 100 + nth))];
+    const history = {
+      events: chainEvents(`op#us-west-2#${OPERATION_ID}`, events).map(({ event }) => event),
+      votes: [],
+      headMac: 'h',
+    };
+    const { lines } = buildThreadUpdate(
+      foldEvents(events),
+      history,
+      { opSeq: before.length, voteSeq: 0 },
+      buildTestConfig(),
+    );
     expect([lines[0], lines[2]]).toEqual([
       expect.stringMatching(/Abort is still possible$/),
       expect.stringMatching(/past its point of no return$/),
@@ -227,26 +247,26 @@ describe('an operation’s Slack thread', () => {
   });
   test('the thread reports a partial failure of home unless Muster itself stopped it', () => {
     const seen = (verdict: 'healthy' | 'impaired') => of('home-observed', { verdict, says: 'HTTP 503' });
-    const worked = timed(seen('healthy'), 80);
+    const worked = eventAt(seen('healthy'), 80);
     expect(line(seen('impaired'), [worked])).toContain('*Part of us-east-1 fails now.* HTTP 503.');
     const capacity = { min: 0, desired: 0, max: 4 };
     const service = { kind: 'ecs', name: 'web' } as const;
     const act = { kind: 'set-capacity', service, region: 'us-east-1', capacity } as const;
-    const stopped = timed(of('step-acting', { step: 'fence', act }), 90);
+    const stopped = eventAt(of('step-acting', { step: 'fence', act }), 90);
     expect(line(seen('impaired'), [worked, stopped])).toBeUndefined();
   });
   test('the thread mentions no one about a pause that has already ended', () => {
     const events = [
       ...before,
-      timed(of('step-paused', { step, why: 'x', deadline: later(9_000), nonce: 'n' }), 90),
-      timed(of('step-resumed', { step, choice: 'retry', by: 'bo' }), 95),
+      eventAt(of('step-paused', { step, why: 'x', deadline: timeAt(9_000), nonce: 'n' }), 90),
+      eventAt(of('step-resumed', { step, choice: 'retry', by: 'bo' }), 95),
     ];
-    const records = chain(`op#us-west-2#${ID}`, events).map((record) => record.event);
+    const records = chainEvents(`op#us-west-2#${OPERATION_ID}`, events).map((record) => record.event);
     const { lines } = buildThreadUpdate(
-      fold(events),
+      foldEvents(events),
       { events: records, votes: [], headMac: 'h' },
       { opSeq: before.length, voteSeq: 0 },
-      config(),
+      buildTestConfig(),
     );
     expect(lines[0]).not.toContain('<@');
   });
@@ -255,7 +275,7 @@ describe('an operation’s Slack thread', () => {
     const unseen = of('fence-observed', { fence: 'unknown', detail: '', atWork: [] });
     const running = of('fence-observed', { fence: 'unknown', detail: '', atWork: ['web:3'] });
     const events = [fenced, unseen, fenced, unseen, fenced, unseen, running, fenced];
-    const timedEvents = events.map((event, nth) => timed(event, 80 + nth));
+    const timedEvents = events.map((event, nth) => eventAt(event, 80 + nth));
     const arePosted = events.map((event, nth) => line(event, timedEvents.slice(0, nth)) !== undefined);
     expect(arePosted).toEqual([true, true, true, false, false, false, true, true]);
   });
@@ -268,11 +288,15 @@ describe('an operation’s Slack thread', () => {
   });
   test('the thread reports every accepted or refused vote with its reason', () => {
     const voted = (event: NewEvent) => {
-      const votes = chain(`vote#us-west-2#${ID}`, [timed(event, 50)]).map((record) => record.event);
-      return buildThreadUpdate(fold(before), { events: [], votes, headMac: 'h' }, { opSeq: 0, voteSeq: 0 }, config())
-        .lines[0];
+      const votes = chainEvents(`vote#us-west-2#${OPERATION_ID}`, [eventAt(event, 50)]).map((record) => record.event);
+      return buildThreadUpdate(
+        foldEvents(before),
+        { events: [], votes, headMac: 'h' },
+        { opSeq: 0, voteSeq: 0 },
+        buildTestConfig(),
+      ).lines[0];
     };
-    const { event } = vote('bo', 'approve', 50, plan);
+    const { event } = castVote('bo', 'approve', 50, plan);
     if (event.type !== 'vote') throw new Error('it is a vote');
     expect(voted(event)).toMatch(/Bo Larsen: \*approve\* \(round 1\)$/);
     expect(voted({ ...event, data: { ...event.data, choice: 'skip', step, reason: 'fine' } })).toMatch(
@@ -297,7 +321,7 @@ describe('a repeated event in the thread', () => {
   const pageFailed = of('approval-page-failed', { round: 1, stage: 1, error: 'x' });
   const baked = (says: string) =>
     of('side-scaled-in', { region: 'us-west-2', done: [], left: [{ ...WEB, why: { code: says, says } }] });
-  const timeEach = (...events: readonly NewEvent[]) => events.map((event, nth) => timed(event, 90 + nth));
+  const timeEach = (...events: readonly NewEvent[]) => events.map((event, nth) => eventAt(event, 90 + nth));
 
   test.each<[string, NewEvent, NewEvent]>([
     ['a change after its refusal', acting, refused],
@@ -320,9 +344,9 @@ describe('a repeated event in the thread', () => {
     },
   );
   test('the thread posts a repeated pause unless both have the same timestamp', () => {
-    const paused = of('step-paused', { step, why: 'x', deadline: later(9_000), nonce: 'n' });
+    const paused = of('step-paused', { step, why: 'x', deadline: timeAt(9_000), nonce: 'n' });
     expect(line(paused, timeEach(paused))).toBeDefined();
-    expect(line(paused, [timed(paused, 100)])).toBeUndefined();
+    expect(line(paused, [eventAt(paused, 100)])).toBeUndefined();
   });
   test('the thread counts repeated deployments during an operation', () => {
     const deployed = of('deploy-forced', { stack: 's' });
@@ -330,19 +354,19 @@ describe('a repeated event in the thread', () => {
     expect(line(deployed, timeEach(deployed))).toContain('*Muster was deployed 2 times during this operation*');
   });
 
-  const operation = fold(before);
+  const operation = foldEvents(before);
   const [round] = operation.rounds;
-  const { event } = vote('bo', 'approve', 50, plan);
+  const { event } = castVote('bo', 'approve', 50, plan);
   if (round === undefined || event.type !== 'vote') throw new Error('it is a vote of a round');
   test('the thread shows the new deadline for each extension', () => {
-    const extensions = [50, 60].map((at_s) => timed({ ...event, data: { ...event.data, choice: 'extend' } }, at_s));
-    const votes = chain(`vote#us-west-2#${ID}`, extensions).map((record) => record.event);
+    const extensions = [50, 60].map((at_s) => eventAt({ ...event, data: { ...event.data, choice: 'extend' } }, at_s));
+    const votes = chainEvents(`vote#us-west-2#${OPERATION_ID}`, extensions).map((record) => record.event);
     const extended = { ...operation, rounds: votes.reduce((rounds, one) => foldVote(one, rounds), operation.rounds) };
     const { lines } = buildThreadUpdate(
       extended,
       { events: [], votes, headMac: 'h' },
       { opSeq: 0, voteSeq: 0 },
-      config(),
+      buildTestConfig(),
     );
     expect(lines.map((text) => text.split('is now ')[1])).toEqual(
       [900, 1_800].map((seconds) => formatSlackDateTime(addSeconds(round.deadline, seconds))),
@@ -351,27 +375,33 @@ describe('a repeated event in the thread', () => {
   test('the thread names the round of a late or refused vote', () => {
     const askedAgain = { ...operation, rounds: [{ ...round, round: 2 }] };
     expect(
-      formatUncountedVote({ ...event.data, round: 2 }, addSeconds(round.deadline, 1), askedAgain, config()),
+      formatUncountedVote({ ...event.data, round: 2 }, addSeconds(round.deadline, 1), askedAgain, buildTestConfig()),
     ).toMatch(/approve in round 2 was not counted: it came too late$/);
     const refusedVote = { ...event.data, round: 2, accepted: false };
-    expect(formatUncountedVote(refusedVote, later(50), askedAgain, config())).toContain('approve in round 2 was not');
+    expect(formatUncountedVote(refusedVote, timeAt(50), askedAgain, buildTestConfig())).toContain(
+      'approve in round 2 was not',
+    );
   });
 });
 
 test('a group member’s late message does not announce its end again', () => {
-  const isAnnounced = (more: readonly ReturnType<typeof timed>[]): boolean => {
-    const events = [...before, timed(of('operation-ended', { outcome: 'succeeded', why: 'moved' }), 100), ...more];
-    const operation = fold(events);
+  const isAnnounced = (more: readonly ReturnType<typeof eventAt>[]): boolean => {
+    const events = [...before, eventAt(of('operation-ended', { outcome: 'succeeded', why: 'moved' }), 100), ...more];
+    const operation = foldEvents(events);
     const member = { ...operation, request: { ...operation.request, group: { id: 'all' } } } as typeof operation;
-    const history = { events: chain(`op#us-west-2#${ID}`, events).map(({ event }) => event), votes: [], headMac: 'h' };
-    const root = { phase: getPhase(member, config(), later(900)), postedAt_ms: Date.parse(later(900)) };
+    const history = {
+      events: chainEvents(`op#us-west-2#${OPERATION_ID}`, events).map(({ event }) => event),
+      votes: [],
+      headMac: 'h',
+    };
+    const root = { phase: getPhase(member, buildTestConfig(), timeAt(900)), postedAt_ms: Date.parse(timeAt(900)) };
     return (
-      buildThreadUpdate(member, history, { opSeq: before.length, voteSeq: 0 }, config(), root).notification !==
+      buildThreadUpdate(member, history, { opSeq: before.length, voteSeq: 0 }, buildTestConfig(), root).notification !==
       undefined
     );
   };
   expect(isAnnounced([])).toBe(true);
-  expect(isAnnounced([timed(of('intent-blocked', { cause: 'moved', command: '', says: 'it is back' }), 800)])).toBe(
+  expect(isAnnounced([eventAt(of('intent-blocked', { cause: 'moved', command: '', says: 'it is back' }), 800)])).toBe(
     false,
   );
 });

@@ -4,20 +4,30 @@ import { planUnfence } from '../../../../core/plan/unfence.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderPlanModal } from '../../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
-import { config, database, fold, later, members, opening, shop, timed, topology } from '../../fixture.ts';
+import {
+  buildTestConfig,
+  buildTopology,
+  eventAt,
+  foldEvents,
+  getShop,
+  listMembers,
+  listRequestEvents,
+  observedDatabase,
+  timeAt,
+} from '../../fixture.ts';
 
 /** People are asked to end the fence of home while the writer is there, or in the standby. */
-function asked(writer: 'home' | 'standby', more: readonly ReturnType<typeof timed>[] = []) {
-  const seen = known(database({ members: members(writer) }));
-  const planned = planUnfence('shop', shop(), topology('healthy', { database: seen }));
+function asked(writer: 'home' | 'standby', more: readonly ReturnType<typeof eventAt>[] = []) {
+  const seen = known(observedDatabase({ members: listMembers(writer) }));
+  const planned = planUnfence('shop', getShop(), buildTopology('healthy', { database: seen }));
   if (!planned.ok) throw new Error('it is never refused');
-  return fold([...opening(planned.value.plan, planned.value.facts), ...more]);
+  return foldEvents([...listRequestEvents(planned.value.plan, planned.value.facts), ...more]);
 }
 const two = {
-  ...config(),
-  approvals: { ...config().approvals, promote: { ...config().approvals.promote, people: 2 } },
+  ...buildTestConfig(),
+  approvals: { ...buildTestConfig().approvals, promote: { ...buildTestConfig().approvals.promote, people: 2 } },
 };
-const NOW = later(30);
+const NOW = timeAt(30);
 
 test('the dialogs of a risky unfence warn of two writers and require typing the region', () => {
   const operation = asked('standby');
@@ -39,11 +49,11 @@ test('an unfence needs one approval and shows no warning if home is the only wri
 
 test('an unfence’s message warns about two writers before approval and after completion', () => {
   expect(renderRootMessage(asked('standby'), two, NOW).text).toMatch(/^APPROVAL NEEDED: .*TWO REGIONS MAY WRITE/);
-  const ended = timed(
+  const ended = eventAt(
     { type: 'operation-ended', by: 'step:unfence', data: { outcome: 'succeeded', why: 'Home is not kept quiet' } },
     90,
   );
-  const message = renderRootMessage(asked('standby', [ended]), two, later(100));
+  const message = renderRootMessage(asked('standby', [ended]), two, timeAt(100));
   expect(message.text).toMatch(/^DONE: .* Do this now: check that only one region takes writes: \/dr status shop\.$/);
   expect(JSON.stringify(message)).not.toMatch(/RTO|Writer:|Standby:/);
 });

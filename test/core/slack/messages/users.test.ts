@@ -10,20 +10,20 @@ import { describeUsersAtEnd } from '../../../../core/slack/messages/users-at-end
 import { wasOldDatabaseWritten } from '../../../../core/steps/verify/detached-database.ts';
 import { listPlacementEvents } from '../../../../lambdas/reconciler/record-placement.ts';
 import { PUT_FLAG } from '../../acts.ts';
-import { shop } from '../../fixture.ts';
-import { readable } from '../../messages-text.ts';
-import { config, type Scene, Streams, underWay } from '../../messages-world.ts';
-import { HOME, type Scene as Placed, placementOf, STANDBY } from '../../placements.ts';
+import { getShop } from '../../fixture.ts';
+import { renderAsText } from '../../messages-text.ts';
+import { OperationStreams, runningPromote, TEAM_CONFIG, type TopologyScene } from '../../messages-world.ts';
+import { buildPlacement, HOME, type PlacementScene as Placed, STANDBY } from '../../placements.ts';
 
 /** Home serves its users, and people move them all the same. */
-const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
+const HEALTHY: TopologyScene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
 
-const approved = (choice: 'proposed' | 'failover'): Streams =>
-  new Streams().draft(HEALTHY).pass(20).request('maintenance', choice).pass(3).ask().pass(60).approve();
+const approved = (choice: 'proposed' | 'failover'): OperationStreams =>
+  new OperationStreams().draft(HEALTHY).pass(20).request('maintenance', choice).pass(3).ask().pass(60).approve();
 
-const sentenceOf = (streams: Streams): string | undefined => describeUsers(streams.operation())?.sentence;
-const observe = (streams: Streams, scene: Placed): Streams =>
-  streams.pass(30).op('users-observed', { ...summarizeUsers(placementOf(scene)), at: streams.now });
+const sentenceOf = (streams: OperationStreams): string | undefined => describeUsers(streams.operation())?.sentence;
+const observe = (streams: OperationStreams, scene: Placed): OperationStreams =>
+  streams.pass(30).op('users-observed', { ...summarizeUsers(buildPlacement(scene)), at: streams.now });
 const INTERRUPTED = /^Users were served at .*\. The move interrupts their writes\.$/;
 
 test('the message updates whether users are served as the fence progresses', () => {
@@ -35,8 +35,8 @@ test('the message updates whether users are served as the fence progresses', () 
 });
 
 test('the message reports when users are moved or cut off outside Muster', () => {
-  const asked = new Streams().draft(HEALTHY).request('maintenance').ask();
-  const claims = () => readMessageClaims(renderRootMessage(asked.operation(), config, asked.now).blocks);
+  const asked = new OperationStreams().draft(HEALTHY).request('maintenance').ask();
+  const claims = () => readMessageClaims(renderRootMessage(asked.operation(), TEAM_CONFIG, asked.now).blocks);
   expect(claims()).toMatchObject({ users: { canWrite: 'all' }, loss_s: 0, downtime: { bound: 'expected' } });
   expect(sentenceOf(observe(asked, { home: 'lost', dns: [STANDBY] }))).toBe('Users are not served.');
   expect(claims().users?.canWrite).toBe('none');
@@ -62,8 +62,8 @@ test.each<[string, Placed, string]>([
 ])('after a verified write, RDS names no writer yet and %s', (_, scene, sentence) => {
   const streams = approved('failover').start('promote-database').done('promote-database', 'the writer has moved');
   streams.start('verify').done('verify', 'a test write succeeded').pass(1);
-  const placement = { ...placementOf({ home: 'lost', dns: [STANDBY], writer: null, ...scene }), at: streams.now };
-  for (const event of listPlacementEvents(streams.operation(), shop(), placement, NO_FINDINGS))
+  const placement = { ...buildPlacement({ home: 'lost', dns: [STANDBY], writer: null, ...scene }), at: streams.now };
+  for (const event of listPlacementEvents(streams.operation(), getShop(), placement, NO_FINDINGS))
     if (event.type === 'users-observed') streams.op(event.type, event.data);
   expect(sentenceOf(streams)).toBe(sentence);
 });
@@ -82,9 +82,9 @@ test('a planned move reports users as served until it stops all tasks', () => {
 });
 
 test('reports no interruption for users whose region and writer do not change', () => {
-  const switchTraffic = (streams: Streams): Streams =>
+  const switchTraffic = (streams: OperationStreams): OperationStreams =>
     streams.pass(5).start('switch-traffic').op('step-acting', { step: 'switch-traffic', act: PUT_FLAG });
-  const served = (choice: 'proposed' | 'failover', region: string, writer: string | null): Streams => {
+  const served = (choice: 'proposed' | 'failover', region: string, writer: string | null): OperationStreams => {
     const streams = approved(choice).pass(30);
     const regions = [region];
     return streams.op('users-observed', { at: streams.now, canWrite: 'all', regions, routedTo: regions, writer });
@@ -110,10 +110,10 @@ test('without a database, the plan names the traffic switch as the point of no r
 });
 
 test('the message tracks a home that recovers during the approval and is lost again', () => {
-  const streams = new Streams().draft().request().ask();
+  const streams = new OperationStreams().draft().request().ask();
   const said = (verdict: 'healthy' | 'lost'): string => {
     observe(streams, verdict === 'lost' ? { home: 'lost' } : {}).op('home-observed', { verdict, says: 'HTTP 200' });
-    return readable(renderRootMessage(streams.operation(), config, streams.now));
+    return renderAsText(renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now));
   };
   const back = said('healthy');
   expect(back).toMatch(/\*us-east-1 serves users again\* since .*\. Decline, unless you still want to leave it\./);
@@ -124,7 +124,7 @@ test('the message tracks a home that recovers during the approval and is lost ag
 });
 
 test('a passing health endpoint after a detach does not prove that users are served', () => {
-  const moved = observe(underWay().done('promote-database', 'moved'), { writer: STANDBY, dns: [STANDBY] });
+  const moved = observe(runningPromote().done('promote-database', 'moved'), { writer: STANDBY, dns: [STANDBY] });
   const detached = (kind?: 'rds-replica') => {
     const operation = moved.operation();
     const database = { ...operation.plan.database, method: 'detach', ...(kind && { kind }) };
@@ -140,7 +140,7 @@ test('a passing health endpoint after a detach does not prove that users are ser
 });
 
 test('reports the outage as uncertain when home recovers during the failover', () => {
-  const moving = observe(underWay(), { home: 'lost', writer: null, dns: [STANDBY] });
+  const moving = observe(runningPromote(), { home: 'lost', writer: null, dns: [STANDBY] });
   expect(sentenceOf(moving)).toBe('Users are not served.');
   moving.pass(30).op('home-observed', { verdict: 'healthy', says: 'HTTP 200' });
   expect(describeUsers(moving.operation())).toEqual({ sentence: 'Users may not be served.', claims: {} });
@@ -156,8 +156,8 @@ const STOP_HOME: Act = {
   capacity: { min: 0, desired: 0, max: 24 },
 };
 /** Home has woken after the writer moved, and serves its users. */
-function wakeHome(): Streams {
-  const streams = underWay().done('promote-database', 'moved').pass(600);
+function wakeHome(): OperationStreams {
+  const streams = runningPromote().done('promote-database', 'moved').pass(600);
   const home = ['us-east-1'];
   return streams.op('users-observed', {
     at: streams.now,
@@ -167,7 +167,7 @@ function wakeHome(): Streams {
     writer: STANDBY,
   });
 }
-function asDetach(streams: Streams) {
+function asDetach(streams: OperationStreams) {
   const operation = streams.operation();
   const database = { ...operation.plan.database, method: 'detach' };
   return { ...operation, plan: { ...operation.plan, database } } as typeof operation;
@@ -184,7 +184,7 @@ test('reports that users write to the old database when home recovers after a de
   expect(wasOldDatabaseWritten(wakeHome().operation())).toBe(false);
 });
 
-test.each<[string, (streams: Streams) => Streams]>([
+test.each<[string, (streams: OperationStreams) => OperationStreams]>([
   [
     'call',
     (streams) =>
@@ -237,7 +237,7 @@ test.each(['expired', 'succeeded'])('a group member’s late message says when u
 });
 
 test('reports the outage as uncertain while an impaired home cannot be fenced after a detach', () => {
-  const streams = observe(underWay().done('promote-database', 'moved'), { home: 'api-silent', writer: STANDBY });
+  const streams = observe(runningPromote().done('promote-database', 'moved'), { home: 'api-silent', writer: STANDBY });
   streams.op('home-observed', { verdict: 'impaired', says: 'its APIs do not answer' });
   streams.op('fence-observed', { fence: 'unreachable', detail: 'no answer' });
   expect(describeUsers(asDetach(streams))).toEqual({ sentence: 'Users may not be served.', claims: {} });
@@ -248,7 +248,7 @@ test('reports the outage as uncertain while an impaired home cannot be fenced af
 test('claims no outage just after a switchover is called', () => {
   const act: Act = { kind: 'move-writer', method: 'switchover', globalCluster: 'shop-global', target: 'shop-west' };
   const streams = approved('proposed').start('promote-database').op('step-acting', { step: 'promote-database', act });
-  streams.pass(1).op('users-observed', { ...summarizeUsers(placementOf({ writer: null })), at: streams.now });
+  streams.pass(1).op('users-observed', { ...summarizeUsers(buildPlacement({ writer: null })), at: streams.now });
   expect(describeUsers(streams.operation())).toEqual({
     sentence: 'The switchover interrupts users’ writes.',
     claims: {},

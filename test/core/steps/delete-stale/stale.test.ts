@@ -15,8 +15,8 @@ import {
   formatSnapshotNotes,
   withDeletion,
 } from '../../../../core/steps/delete-stale/stale.ts';
-import { lost } from '../../../lambdas/reconciler/operations.ts';
-import { acted } from '../../../lambdas/steps/fixture.ts';
+import { FORCED_PROMOTE } from '../../../lambdas/reconciler/operations.ts';
+import { stepActing } from '../../../lambdas/steps/fixture.ts';
 import {
   askDeletion,
   createFailbackContext,
@@ -31,7 +31,15 @@ import {
   snapshotted,
   type Timed,
 } from '../../../lambdas/steps/stale-fixture.ts';
-import { database, HOME, HOME_CLUSTER, later, members, STANDBY_CLUSTER, service } from '../../fixture.ts';
+import {
+  HOME,
+  HOME_CLUSTER,
+  listMembers,
+  observedDatabase,
+  observedService,
+  STANDBY_CLUSTER,
+  timeAt,
+} from '../../fixture.ts';
 
 const failbackWith = (events: readonly Timed[] = [], plan = planFailback()) =>
   createFailbackContext('delete-stale', events, plan).operation;
@@ -58,7 +66,7 @@ describe('idle cluster detection', () => {
 
 test('a snapshot is outdated if a client connected after it was taken', () => {
   const wasConnected = (count: number) =>
-    wasClientConnectedSince(later(0), [...listIdleMinutes(3), { count, age_s: 240 }], Date.parse(later(600)));
+    wasClientConnectedSince(timeAt(0), [...listIdleMinutes(3), { count, age_s: 240 }], Date.parse(timeAt(600)));
   expect([0, 1].map(wasConnected)).toEqual([false, true]);
 });
 
@@ -66,7 +74,9 @@ describe('checks before deleting a stale cluster', () => {
   const withWriter = (change: Partial<ClusterObserved>) => {
     const instances = [{ id: 'shop-usw2-1', status: 'available' }];
     const cluster = { arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16.4', instances, ...change };
-    return { activeDatabase: known(database({ members: members('standby'), standbyCluster: known(cluster) })) };
+    return {
+      activeDatabase: known(observedDatabase({ members: listMembers('standby'), standbyCluster: known(cluster) })),
+    };
   };
   const SOUND = { homeCluster: STALE_CLUSTER, snapshot: SNAPSHOT, kmsKeyState: 'Enabled', ...withWriter({}) };
   type Change = Partial<DeletionObservation>;
@@ -75,7 +85,7 @@ describe('checks before deleting a stale cluster', () => {
 
   test.each<[string, Change]>([
     ['beside the writer of the global cluster', {}],
-    ['beside a detached writer', { activeDatabase: known(database({ members: [] })) }],
+    ['beside a detached writer', { activeDatabase: known(observedDatabase({ members: [] })) }],
     [
       'without encryption',
       {
@@ -92,9 +102,13 @@ describe('checks before deleting a stale cluster', () => {
     ['a new cluster', { homeCluster: { ...STALE_CLUSTER, id: 'cluster-NEW' } }, 'not the database of the plan'],
     ['another ARN', { homeCluster: { ...STALE_CLUSTER, arn: `${HOME_CLUSTER}-2` } }, 'not the database of the plan'],
     ['a silent RDS', { activeDatabase: unknown('silent') }, 'cannot be seen: silent'],
-    ['an unseen writer', { activeDatabase: known(database({ standbyCluster: unknown('silent') })) }, 'seen: silent'],
+    [
+      'an unseen writer',
+      { activeDatabase: known(observedDatabase({ standbyCluster: unknown('silent') })) },
+      'seen: silent',
+    ],
     ['another writer', withWriter({ arn: 'other' }), `was ${STANDBY_CLUSTER} and is now other`],
-    ['a standby that only follows', { activeDatabase: known(database()) }, 'is not the writer'],
+    ['a standby that only follows', { activeDatabase: known(observedDatabase()) }, 'is not the writer'],
     ['a stopped writer', withWriter({ status: 'stopped' }), 'shop-usw2 is not well'],
     ['a writer without instances', withWriter({ instances: [] }), 'shop-usw2 is not well'],
     ['a writer whose instance has failed', withWriter({ instances: [{ id: 'a', status: 'failed' }] }), 'is not well'],
@@ -117,9 +131,9 @@ describe('checks before deleting a stale cluster', () => {
 
 test('only a plan with a deletion names a database to delete', () => {
   const deletion = { snapshot: SNAPSHOT_NAME };
-  const plans = [lost.plan, planFailback(), withDeletion(planFailback(), deletion)];
+  const plans = [FORCED_PROMOTE.plan, planFailback(), withDeletion(planFailback(), deletion)];
   expect(plans.map(findDatabaseToDelete)).toEqual([undefined, undefined, 'shop-use1']);
-  expect(() => withDeletion(lost.plan, deletion)).toThrow('deletes nothing');
+  expect(() => withDeletion(FORCED_PROMOTE.plan, deletion)).toThrow('deletes nothing');
 });
 
 describe('the snapshot of a deleted database', () => {
@@ -130,20 +144,20 @@ describe('the snapshot of a deleted database', () => {
   test.each<[string, readonly Timed[], object | undefined]>([
     ['is none before the first is verified', [], undefined],
     ['is the first while another is not verified', [...first, retaken('second', 1_000)], KEPT],
-    ['is not the one under way', third, { ...KEPT, snapshot: 'second', at: later(1_000) }],
+    ['is not the one under way', third, { ...KEPT, snapshot: 'second', at: timeAt(1_000) }],
     [
       'is the one of the last question',
       [...third, ...askDeletion({ snapshot: 'third' }, undefined, { round: 4 })],
-      { ...KEPT, snapshot: 'third', at: later(2_000) },
+      { ...KEPT, snapshot: 'third', at: timeAt(2_000) },
     ],
   ])('the snapshot to keep %s', (_, events, snapshot) => {
     expect(getLatestVerifiedSnapshot(failbackWith(events))).toEqual(snapshot);
   });
 
   test('the list of retaken snapshots ignores the step’s other AWS calls', () => {
-    const deleted = acted('delete-stale', { kind: 'delete-cluster', cluster: 'shop-use1' }, 1_100);
+    const deleted = stepActing('delete-stale', { kind: 'delete-cluster', cluster: 'shop-use1' }, 1_100);
     expect(listRetakenSnapshots(failbackWith([...second, deleted]))).toEqual([
-      { snapshot: 'second', at: later(1_000) },
+      { snapshot: 'second', at: timeAt(1_000) },
     ]);
   });
 
@@ -162,7 +176,7 @@ describe('the snapshot of a deleted database', () => {
   test('the note on a snapshot gives its region, time range and restore command', () => {
     const [note] = formatSnapshotNotes(KEPT, planFailback());
     expect(note).toContain(`keep the snapshot ${SNAPSHOT_NAME} in ${HOME}`);
-    expect(note).toContain(`from ${later(-5)} until ${later(600)}`);
+    expect(note).toContain(`from ${timeAt(-5)} until ${timeAt(600)}`);
     expect(note).toContain(`--region ${HOME} --snapshot-identifier ${SNAPSHOT_NAME} --engine aurora-postgresql`);
     const [vagueNote] = formatSnapshotNotes({ ...KEPT, at: null, since: null, shape: null }, planFailback());
     expect(vagueNote).toMatch(/since the standby took over until its deletion.*--engine ENGINE/);
@@ -181,7 +195,11 @@ test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
   'with DNS answering %s and %i tasks at home, the risk of writes to home’s database is: %s',
   (answer, running, risk) => {
     const traffic = answer === undefined ? unknown('silent') : known({ answer, addresses: [] });
-    const homeServices = [unknown('silent'), known(service({ running })), known(service({ name: 'jobs', running: 0 }))];
+    const homeServices = [
+      unknown('silent'),
+      known(observedService({ running })),
+      known(observedService({ name: 'jobs', running: 0 })),
+    ];
     expect(findWriteRisk('home', traffic, homeServices)).toEqual(
       risk && { code: 'two-writers', why: `${risk}, so that both may be taking writes` },
     );

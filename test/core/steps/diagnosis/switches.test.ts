@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { findStuckNameFailure } from '../../../../core/steps/diagnosis/switches.ts';
 import { DATABASE_NAME } from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { approvedOperation, HOME, later, planned, STANDBY, shop } from '../../fixture.ts';
+import { approvedOperation, buildPlanAndFacts, getShop, HOME, STANDBY, timeAt } from '../../fixture.ts';
 
 test('a database name that still leads to a lost home proves failing writes, except after a detach', () => {
-  const { plan, request, ...rest } = approvedOperation([], planned('lost'));
-  const terms = { ...request.terms, app: { ...shop(), switches: [DATABASE_NAME] } };
+  const { plan, request, ...rest } = approvedOperation([], buildPlanAndFacts('lost'));
+  const terms = { ...request.terms, app: { ...getShop(), switches: [DATABASE_NAME] } };
   const users = {
-    at: later(300),
+    at: timeAt(300),
     canWrite: 'all',
     regions: [STANDBY],
     routedTo: [STANDBY],

@@ -3,12 +3,21 @@ import type { Adjustment, FailedAdjustment } from '../../../../core/aws/changes.
 import type { MoveOperation, Operation } from '../../../../core/engine/operation.ts';
 import { formatLocations } from '../../../../core/slack/messages/state.ts';
 import { findUnmetEarlyTrafficCondition, hasAwsCancelledMove } from '../../../../core/steps/early-traffic/early.ts';
-import { acted } from '../../../lambdas/steps/fixture.ts';
-import { PUT_FLAG, resource } from '../../acts.ts';
-import { approvedOperation, HOME, later, members, planned, STANDBY, STANDBY_CLUSTER, timed } from '../../fixture.ts';
+import { stepActing } from '../../../lambdas/steps/fixture.ts';
+import { PUT_FLAG, parseResource } from '../../acts.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  eventAt,
+  HOME,
+  listMembers,
+  STANDBY,
+  STANDBY_CLUSTER,
+  timeAt,
+} from '../../fixture.ts';
 
-const lost = planned('lost');
-const scaled = timed(
+const lost = buildPlanAndFacts('lost');
+const scaled = eventAt(
   { type: 'step-done', by: 'step:scale-out', data: { step: 'scale-out', outcome: 'done', detail: 'up' } },
   120,
 );
@@ -17,10 +26,10 @@ const operation = (change: Partial<Operation> = {}): Operation => ({
   facts: { ...lost.facts, writesAcross: null },
   ...change,
 });
-const silent = { home: 'silent', silentSince: later(3) } as const;
+const silent = { home: 'silent', silentSince: timeAt(3) } as const;
 const failingOver = {
   status: 'failing-over',
-  members: members('home'),
+  members: listMembers('home'),
   failover: { status: 'failing-over', toArn: STANDBY_CLUSTER, dataLossAllowed: true },
 };
 const detaching = operation({
@@ -30,9 +39,9 @@ const facts = (change: Partial<Operation['facts']>) => operation({ facts: { ...o
 
 describe('switching traffic before the database move finishes', () => {
   test('a planned move switches traffic early once Aurora is switching over, if that saves time', () => {
-    const { plan, facts: seen } = planned('healthy');
+    const { plan, facts: seen } = buildPlanAndFacts('healthy');
     const moving = { ...operation(), plan, facts: { ...seen, writesAcross: null } };
-    const over = { status: 'switching-over', members: members('home') };
+    const over = { status: 'switching-over', members: listMembers('home') };
     const at = (status: string) => ({ ...over, failover: { status, toArn: STANDBY_CLUSTER, dataLossAllowed: false } });
     expect(findUnmetEarlyTrafficCondition(moving, undefined, at('switching-over'))).toBeUndefined();
     expect(findUnmetEarlyTrafficCondition(moving, undefined, at('pending'))).toBeDefined();
@@ -66,7 +75,7 @@ describe('switching traffic before the database move finishes', () => {
     [
       'home has answered since',
       findUnmetEarlyTrafficCondition(
-        operation({ home: { ...operation().home, answeredAt: later(60) } }),
+        operation({ home: { ...operation().home, answeredAt: timeAt(60) } }),
         silent,
         failingOver,
       ),
@@ -82,7 +91,7 @@ describe('switching traffic before the database move finishes', () => {
     ['the database was not seen', findUnmetEarlyTrafficCondition(operation(), silent, undefined)],
     [
       'nothing is under way',
-      findUnmetEarlyTrafficCondition(operation(), silent, { status: 'available', members: members('home') }),
+      findUnmetEarlyTrafficCondition(operation(), silent, { status: 'available', members: listMembers('home') }),
     ],
     [
       'what AWS took is still being verified',
@@ -111,14 +120,14 @@ describe('switching traffic before the database move finishes', () => {
     ],
     [
       'the standby to be detached is still a member',
-      findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: members('home') }),
+      findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: listMembers('home') }),
     ],
   ])('traffic does not switch early if %s', (_, missing) => {
     expect(missing).toMatch(/.{10,}/);
   });
 
   test('a detach switches traffic early once the standby has left the global cluster', () => {
-    const left = members('home').filter(({ clusterArn }) => clusterArn !== STANDBY_CLUSTER);
+    const left = listMembers('home').filter(({ clusterArn }) => clusterArn !== STANDBY_CLUSTER);
     expect(findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: left })).toBeUndefined();
   });
 
@@ -131,10 +140,15 @@ describe('switching traffic before the database move finishes', () => {
 });
 
 describe('the location of users who were moved early', () => {
-  const change = { resource: resource('flag s3://flags/shop'), region: STANDBY, before: 'absent', after: 'present' };
-  const led = acted('early-traffic', PUT_FLAG, 130, change);
+  const change = {
+    resource: parseResource('flag s3://flags/shop'),
+    region: STANDBY,
+    before: 'absent',
+    after: 'present',
+  };
+  const led = stepActing('early-traffic', PUT_FLAG, 130, change);
   const undone = (done: readonly Adjustment[], left: readonly FailedAdjustment[]) =>
-    timed({ type: 'operation-undone', by: 'step:close', data: { done, left } }, 300);
+    eventAt({ type: 'operation-undone', by: 'step:close', data: { done, left } }, 300);
   const back = { resource: change.resource, region: STANDBY, value: 'absent' };
   test('reports users in the standby after an early traffic switch until the S3 flag is removed', () => {
     const where = (...events: Parameters<typeof approvedOperation>[0] & object) =>
@@ -147,7 +161,7 @@ describe('the location of users who were moved early', () => {
 });
 
 describe('a move that Aurora cancels', () => {
-  const back = { status: 'available', members: members('home') };
+  const back = { status: 'available', members: listMembers('home') };
   const seen = (movement: 'settled' | 'moving', writer: string, seconds: number): Operation =>
     operation({
       database: {
@@ -155,11 +169,11 @@ describe('a move that Aurora cancels', () => {
         movement,
         writer,
         says: '',
-        at: later(seconds),
+        at: timeAt(seconds),
         previousMovement: 'cancelling',
       },
     });
-  const now_ms = Date.parse(later(210));
+  const now_ms = Date.parse(timeAt(210));
 
   test('detects that Aurora cancelled a move after two checks some seconds apart', () => {
     expect(hasAwsCancelledMove(seen('settled', HOME, 200), back, now_ms)).toBe(true);
@@ -172,7 +186,7 @@ describe('a move that Aurora cancels', () => {
     ['no earlier check exists', operation(), back],
     ['the second check sees nothing', seen('settled', HOME, 200), undefined],
     ['the second check sees another status', seen('settled', HOME, 200), { ...back, status: 'failing-over' }],
-    ['the second check sees another writer', seen('settled', HOME, 200), { ...back, members: members('standby') }],
+    ['the second check sees another writer', seen('settled', HOME, 200), { ...back, members: listMembers('standby') }],
   ])('does not treat a database move as cancelled if %s', (_, of, look) => {
     expect(hasAwsCancelledMove(of, look, now_ms)).toBe(false);
   });

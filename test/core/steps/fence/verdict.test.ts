@@ -9,95 +9,101 @@ import {
   listDoubledWorkers,
   wasFenceBroken,
 } from '../../../../core/steps/fence/verdict.ts';
-import type { Timed } from '../../../lambdas/reconciler/found.ts';
-import { end, fenceStep, lifted, lost, noReturn } from '../../../lambdas/reconciler/operations.ts';
-import { ended, forcedLater } from '../../../lambdas/steps/fixture.ts';
-import { approvedOperation, HOME, later, planned, timed } from '../../fixture.ts';
+import {
+  FORCED_PROMOTE,
+  fenceLiftedAt,
+  fenceStepDone,
+  noReturnAt,
+  operationEnded,
+} from '../../../lambdas/reconciler/operations.ts';
+import type { TimedEvent } from '../../../lambdas/reconciler/set-up-reconciler.ts';
+import { forcedLater, stepDone } from '../../../lambdas/steps/fixture.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, HOME, timeAt } from '../../fixture.ts';
 
-const healthy = planned('healthy');
+const healthy = buildPlanAndFacts('healthy');
 const observed = (fence: FenceState, seconds: number) =>
-  timed({ type: 'fence-observed', by: 'muster:reconciler', data: { fence, detail: fence } }, seconds);
+  eventAt({ type: 'fence-observed', by: 'muster:reconciler', data: { fence, detail: fence } }, seconds);
 const started = (seconds: number) =>
-  timed({ type: 'step-started', by: 'step:fence', data: { step: 'fence', region: HOME } }, seconds);
-const fenced = fenceStep('fenced', 70);
+  eventAt({ type: 'step-started', by: 'step:fence', data: { step: 'fence', region: HOME } }, seconds);
+const fenced = fenceStepDone('fenced', 70);
 const nightly = [{ worker: 'nightly', why: 'no answer' }];
-const workers = (data: object | undefined) => ended('switch-workers', 90, 'unconfirmed', data, 'nightly may run');
+const workers = (data: object | undefined) => stepDone('switch-workers', 90, 'unconfirmed', data, 'nightly may run');
 const stranded = workers({ stranded: nightly });
 
 describe('the newest verdict on the fence', () => {
-  test.each<[string, readonly Timed[], FenceState, number, string]>([
+  test.each<[string, readonly TimedEvent[], FenceState, number, string]>([
     ['what the step saw', [fenced], 'fenced', 70, 'fenced'],
-    ['unknown after a skipped step', [ended('fence', 70, 'skipped', undefined, 'by bo')], 'unknown', 70, 'by bo'],
+    ['unknown after a skipped step', [stepDone('fence', 70, 'skipped', undefined, 'by bo')], 'unknown', 70, 'by bo'],
     ['unknown if a worker was left at home', [fenced, stranded], 'unknown', 90, 'nightly may run'],
     [
       'unknown if a worker was left behind a blocked listener',
-      [fenceStep('closed', 70), stranded],
+      [fenceStepDone('closed', 70), stranded],
       'unknown',
       90,
       'nightly may run',
     ],
     [
       'unknown if a worker was left and only workers had to stop',
-      [ended('fence', 70, 'not-needed'), stranded],
+      [stepDone('fence', 70, 'not-needed'), stranded],
       'unknown',
       90,
       'nightly may run',
     ],
     ['unknown if no worker was checked', [fenced, workers(undefined)], 'unknown', 90, 'nightly may run'],
-    ['still that of a silent home', [fenceStep('unreachable', 70), stranded], 'unreachable', 90, 'unreachable'],
+    ['still that of a silent home', [fenceStepDone('unreachable', 70), stranded], 'unreachable', 90, 'unreachable'],
     ['fenced if a worker only did not start', [fenced, workers({ idle: nightly })], 'fenced', 90, 'fenced'],
-    ['as old as the stop of the workers', [fenced, ended('switch-workers', 90)], 'fenced', 90, 'fenced'],
-    ['as old as the stop of the tasks', [ended('switch-workers', 65), fenced], 'fenced', 70, 'fenced'],
+    ['as old as the stop of the workers', [fenced, stepDone('switch-workers', 90)], 'fenced', 90, 'fenced'],
+    ['as old as the stop of the tasks', [stepDone('switch-workers', 65), fenced], 'fenced', 70, 'fenced'],
     [
       'not refreshed when there are no workers',
-      [fenced, ended('switch-workers', 90, 'not-needed')],
+      [fenced, stepDone('switch-workers', 90, 'not-needed')],
       'fenced',
       70,
       'fenced',
     ],
   ])('the latest fence state is %s', (_, events, fence, seconds, detail) => {
-    const expected = { fence, detail, at: later(seconds), isFromReconciler: false };
-    expect(getLatestFenceVerdict(approvedOperation(events, lost))).toEqual(expected);
+    const expected = { fence, detail, at: timeAt(seconds), isFromReconciler: false };
+    expect(getLatestFenceVerdict(approvedOperation(events, FORCED_PROMOTE))).toEqual(expected);
   });
 
   test('there is no fence state while the `fence` step is unfinished or was not needed', () => {
-    for (const events of [[], [started(65)], [ended('fence', 70, 'not-needed')]])
-      expect(getLatestFenceVerdict(approvedOperation(events, lost))).toBeUndefined();
+    for (const events of [[], [started(65)], [stepDone('fence', 70, 'not-needed')]])
+      expect(getLatestFenceVerdict(approvedOperation(events, FORCED_PROMOTE))).toBeUndefined();
   });
 
   test('a worker left running does not change a planned move’s fence state', () => {
     expect(getLatestFenceVerdict(approvedOperation([fenced, stranded], healthy))?.fence).toBe('fenced');
   });
 
-  test.each<[string, readonly Timed[], FenceState, boolean]>([
+  test.each<[string, readonly TimedEvent[], FenceState, boolean]>([
     ['replaces that of the steps', [stranded, observed('fenced', 100)], 'fenced', true],
-    ['is void once home was set back', [observed('fenced', 100), lifted(200)], 'unknown', false],
-    ['is void if home was set back in that instant', [observed('fenced', 200), lifted(200)], 'unknown', false],
-    ['counts again afterwards', [lifted(200), observed('draining', 201)], 'draining', true],
-    ['outlasts a lift that restores nothing', [observed('fenced', 100), lifted(200, false)], 'fenced', true],
+    ['is void once home was set back', [observed('fenced', 100), fenceLiftedAt(200)], 'unknown', false],
+    ['is void if home was set back in that instant', [observed('fenced', 200), fenceLiftedAt(200)], 'unknown', false],
+    ['counts again afterwards', [fenceLiftedAt(200), observed('draining', 201)], 'draining', true],
+    ['outlasts a lift that restores nothing', [observed('fenced', 100), fenceLiftedAt(200, false)], 'fenced', true],
   ])('the reconciler’s observation of the fence %s', (_, events, fence, isFromReconciler) => {
-    expect(getLatestFenceVerdict(approvedOperation([fenced, ...events], lost))).toMatchObject({
+    expect(getLatestFenceVerdict(approvedOperation([fenced, ...events], FORCED_PROMOTE))).toMatchObject({
       fence,
       isFromReconciler,
     });
   });
 });
 
-test.each<[string, readonly Timed[], number | undefined]>([
+test.each<[string, readonly TimedEvent[], number | undefined]>([
   ['when the step saw it stopped', [fenced, observed('unreachable', 200)], 70],
   ['when the reconciler did', [fenced, observed('fenced', 100), observed('unreachable', 200)], 100],
   ['no time if it worked in between', [fenced, observed('draining', 100), observed('unreachable', 200)], undefined],
-  ['no time if it was only closed', [fenceStep('closed', 70), observed('unreachable', 200)], undefined],
-  ['no time if it never answered', [fenceStep('unreachable', 70)], undefined],
+  ['no time if it was only closed', [fenceStepDone('closed', 70), observed('unreachable', 200)], undefined],
+  ['no time if it never answered', [fenceStepDone('unreachable', 70)], undefined],
   ['no time if it still answers', [fenced, observed('draining', 200)], undefined],
 ])('finds when a now unreachable home was last confirmed stopped: %s', (_, events, seconds) => {
-  expect(findFencedTimeBeforeUnreachable(approvedOperation(events, lost))).toBe(seconds && later(seconds));
+  expect(findFencedTimeBeforeUnreachable(approvedOperation(events, FORCED_PROMOTE))).toBe(seconds && timeAt(seconds));
 });
 
 describe('the step `fence`', () => {
   const notFenced = `the move was forced after a planned start: ${HOME} was not fenced`;
   const setBack = `${HOME} was restored while the request waited for approval`;
-  const declined = timed(
+  const declined = eventAt(
     {
       type: 'approval-decided',
       by: 'muster',
@@ -107,41 +113,41 @@ describe('the step `fence`', () => {
   );
   const declinedSwitchover = forcedLater(150).map((one) =>
     one.event.type === 'approval-asked'
-      ? timed({ ...one.event, data: { ...one.event.data, ...healthy } }, 120)
+      ? eventAt({ ...one.event, data: { ...one.event.data, ...healthy } }, 120)
       : declined,
   );
 
-  test.each<[string, typeof lost, readonly Timed[], string | undefined]>([
-    ['is sufficient for a forced move', lost, [fenced], undefined],
-    ['is sufficient for a move that stays planned', healthy, [fenced, lifted(100)], undefined],
+  test.each<[string, typeof FORCED_PROMOTE, readonly TimedEvent[], string | undefined]>([
+    ['is sufficient for a forced move', FORCED_PROMOTE, [fenced], undefined],
+    ['is sufficient for a move that stays planned', healthy, [fenced, fenceLiftedAt(100)], undefined],
     ['is insufficient for a move that was forced later', healthy, [fenced, ...forcedLater(200)], notFenced],
     [
       'is insufficient if it began before the move was forced',
       healthy,
-      [started(65), ...forcedLater(200), ended('fence', 210)],
+      [started(65), ...forcedLater(200), stepDone('fence', 210)],
       notFenced,
     ],
     [
       'is sufficient if it began with the forced plan',
       healthy,
-      [...forcedLater(200), fenceStep('fenced', 200)],
+      [...forcedLater(200), fenceStepDone('fenced', 200)],
       undefined,
     ],
     [
       'is sufficient although a planned move was declined',
-      lost,
-      [...declinedSwitchover, ended('fence', 200)],
+      FORCED_PROMOTE,
+      [...declinedSwitchover, stepDone('fence', 200)],
       undefined,
     ],
     ['is not judged before it begins', healthy, forcedLater(200), undefined],
-    ['is insufficient if home was set back since', lost, [fenced, lifted(100)], setBack],
+    ['is insufficient if home was set back since', FORCED_PROMOTE, [fenced, fenceLiftedAt(100)], setBack],
   ])('the `fence` step %s', (_, from, events, gap) => {
     expect(findFenceGap(approvedOperation(events, from))).toBe(gap);
   });
 
   test('a skipped fence becomes unknown once the move is forced', () => {
-    const operation = approvedOperation([ended('fence', 70, 'not-needed'), ...forcedLater(200)], healthy);
-    const expected = { fence: 'unknown', detail: notFenced, at: later(70), isFromReconciler: false };
+    const operation = approvedOperation([stepDone('fence', 70, 'not-needed'), ...forcedLater(200)], healthy);
+    const expected = { fence: 'unknown', detail: notFenced, at: timeAt(70), isFromReconciler: false };
     expect(getLatestFenceVerdict(operation)).toEqual(expected);
   });
 });
@@ -155,8 +161,10 @@ test.each<[FenceState, boolean]>([
 ])(
   'decides whether the fence state `%s` counts as unconfirmed after the point of no return: %s',
   (fence, isLacking) => {
-    expect(lacksConfirmedFence(approvedOperation([fenceStep(fence, 70), noReturn(80)], lost))).toBe(isLacking);
-    expect(lacksConfirmedFence(approvedOperation([fenceStep(fence, 70)], lost))).toBe(false);
+    expect(lacksConfirmedFence(approvedOperation([fenceStepDone(fence, 70), noReturnAt(80)], FORCED_PROMOTE))).toBe(
+      isLacking,
+    );
+    expect(lacksConfirmedFence(approvedOperation([fenceStepDone(fence, 70)], FORCED_PROMOTE))).toBe(false);
   },
 );
 
@@ -164,7 +172,9 @@ test('a fence counts as broken if the operation has a `fence-broken` note', () =
   const wasBrokenWith = (...notes: Note[]) =>
     wasFenceBroken(
       approvedOperation(
-        notes.map((note) => timed({ type: 'step-noted', by: 'muster', data: { step: 'promote-database', note } }, 90)),
+        notes.map((note) =>
+          eventAt({ type: 'step-noted', by: 'muster', data: { step: 'promote-database', note } }, 90),
+        ),
         healthy,
       ),
     );
@@ -178,7 +188,13 @@ test.each<[FenceState, readonly string[]]>([
   ['fenced', []],
 ])('if a worker’s API fails at a returned home that was %s, the doubled workers are %j', (before, names) => {
   const data = { fence: 'unknown', detail: '', atWork: ['nightly'] } as const;
-  const returned = timed({ type: 'fence-observed', by: 'muster:reconciler', data }, 600);
-  const events = [fenceStep('unreachable', 70), stranded, end('succeeded', 400), observed(before, 500), returned];
+  const returned = eventAt({ type: 'fence-observed', by: 'muster:reconciler', data }, 600);
+  const events = [
+    fenceStepDone('unreachable', 70),
+    stranded,
+    operationEnded('succeeded', 400),
+    observed(before, 500),
+    returned,
+  ];
   expect(listDoubledWorkers(approvedOperation(events))).toEqual(names);
 });

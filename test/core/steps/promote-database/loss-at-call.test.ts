@@ -3,24 +3,29 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import type { FenceState } from '../../../../core/engine/fence/observation.ts';
 import { findWritesStoppedAt } from '../../../../core/steps/fence/writes-stopped.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
-import { called, createContext, type History, SHOP } from '../../../lambdas/steps/promotion-events.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
+import {
+  buildPromotionContext,
+  databaseCalledAt,
+  type History,
+  SHOP,
+} from '../../../lambdas/steps/promotion-events.ts';
 import { FAILOVER } from '../../acts.ts';
-import { HOME, later, planned, timed } from '../../fixture.ts';
+import { buildPlanAndFacts, eventAt, HOME, timeAt } from '../../fixture.ts';
 
 const by = 'muster';
-const FENCED = ended('fence', 110, 'done', { fence: 'fenced' });
-const UNFENCED = ended('fence', 110, 'unconfirmed', { fence: 'unknown' });
-const TRIED = called(FAILOVER, 120);
+const FENCED = stepDone('fence', 110, 'done', { fence: 'fenced' });
+const UNFENCED = stepDone('fence', 110, 'unconfirmed', { fence: 'unknown' });
+const TRIED = databaseCalledAt(FAILOVER, 120);
 const seen = (fence: FenceState, at_s: number) =>
-  timed({ type: 'fence-observed', by, data: { fence, detail: '' } }, at_s);
+  eventAt({ type: 'fence-observed', by, data: { fence, detail: '' } }, at_s);
 
 function buildMove(events: History, verdict: 'impaired' | 'lost' = 'impaired') {
-  const { plan, facts } = planned(verdict, { choice: 'failover' });
-  return createContext({ plan: { ...plan, maxLoss_s: 300 }, facts }, events, 1_500).operation;
+  const { plan, facts } = buildPlanAndFacts(verdict, { choice: 'failover' });
+  return buildPromotionContext({ plan: { ...plan, maxLoss_s: 300 }, facts }, events, 1_500).operation;
 }
 
-const users = { at: later(400), canWrite: 'some', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+const users = { at: timeAt(400), canWrite: 'some', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
 
 test.each<[string, History, number | undefined]>([
   ['the step’s fence lasts', [FENCED, seen('closed', 200), seen('fenced', 300)], 110],
@@ -30,15 +35,15 @@ test.each<[string, History, number | undefined]>([
   ['a stopped home falls silent, and returns', [FENCED, seen('unreachable', 200), seen('fenced', 900)], 110],
   ['an unfenced home falls silent', [UNFENCED, seen('unreachable', 200)], undefined],
   ['a draining home falls silent', [UNFENCED, seen('closed', 150), seen('unreachable', 200)], undefined],
-  ['users write in spite of the fence', [FENCED, timed({ type: 'users-observed', by, data: users }, 400)], undefined],
+  ['users write in spite of the fence', [FENCED, eventAt({ type: 'users-observed', by, data: users }, 400)], undefined],
 ])('when home has stopped writing if %s', (_, events, at_s) => {
-  expect(findWritesStoppedAt(buildMove(events))).toBe(at_s && later(at_s));
+  expect(findWritesStoppedAt(buildMove(events))).toBe(at_s && timeAt(at_s));
 });
 
 const judge = (events: History, verdict?: 'lost') =>
-  findExcessLossAtCall(buildMove(events, verdict), unknown('CloudWatch fails'), later(1_500));
+  findExcessLossAtCall(buildMove(events, verdict), unknown('CloudWatch fails'), timeAt(1_500));
 const replicatedUntil = (at_s: number) =>
-  ended('preflight', at_s, 'done', { home: 'not-asked', silentSince: null, replicatedUntil: later(at_s) });
+  stepDone('preflight', at_s, 'done', { home: 'not-asked', silentSince: null, replicatedUntil: timeAt(at_s) });
 
 test('the loss counts from the last proof of replication until a late fence', () => {
   const judgeFenceAt = (at_s: number) => judge([replicatedUntil(100), UNFENCED, TRIED, seen('fenced', at_s)]);
@@ -51,9 +56,9 @@ test('a late fence does not erase the writes of a lost home that has returned', 
 
 test('a replica’s lag of 0 proves nothing while home is silent', () => {
   const lag = known({ lag_ms: 0, newest_ms: 0, age_s: 70 });
-  const silence = timed({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 200);
+  const silence = eventAt({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 200);
   const judgeAfter = (events: History) =>
-    findExcessLossAtCall(buildMove([UNFENCED, TRIED, ...events]), lag, later(900));
+    findExcessLossAtCall(buildMove([UNFENCED, TRIED, ...events]), lag, timeAt(900));
 
   expect([[], [silence]].map(judgeAfter)).toEqual([undefined, expect.stringContaining('may be lost')]);
 });
@@ -62,8 +67,8 @@ test('stopped workers stay stopped only while the reconciler watches them', () =
   const move = buildMove([FENCED, TRIED, seen('fenced', 200)]);
   const { terms } = move.request;
   const request = { ...move.request, terms: { ...terms, app: { ...SHOP, workers: [{} as never] } } };
-  const noReturn = { how: 'called', act: FAILOVER, at: later(120) } as const;
+  const noReturn = { how: 'called', act: FAILOVER, at: timeAt(120) } as const;
 
-  expect(findWritesStoppedAt({ ...move, request, noReturn })).toBe(later(200));
+  expect(findWritesStoppedAt({ ...move, request, noReturn })).toBe(timeAt(200));
   expect(findWritesStoppedAt({ ...move, request, noReturn: undefined })).toBeUndefined();
 });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { areOtherClientsAccepted } from '../../../../core/steps/promote-database/loss-doubt.ts';
-import { underWay } from '../../messages-world.ts';
+import { runningPromote } from '../../messages-world.ts';
 
 test('skipping a pause about a failing standby does not accept losing other clients’ writes', () => {
   const step = 'promote-database';
-  const streams = underWay();
+  const streams = runningPromote();
   const skip = (why: string) =>
     streams
       .op('step-paused', { step, why, deadline: streams.now, nonce: why, canSkip: true, isGate: true })

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../../../../core/aws/changes.ts';
 import { computeDrift, isSameResourceValue } from '../../../../core/steps/report/drift.ts';
-import { resource } from '../../acts.ts';
+import { parseResource } from '../../acts.ts';
 
 const change = (words: string, before: unknown, after: unknown, region = 'us-west-2'): Change => ({
-  resource: resource(words),
+  resource: parseResource(words),
   region,
   before,
   after,

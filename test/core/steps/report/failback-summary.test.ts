@@ -4,25 +4,25 @@ import { withDeletion } from '../../../../core/steps/delete-stale/stale.ts';
 import { listOperationsSinceMoveAway, summarizeFailback } from '../../../../core/steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../../../../core/steps/report/rescue.ts';
 import { findLastTimeKnownAsWriter } from '../../../../core/steps/rescue-snapshot/last-writer.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
 import { FAILOVER } from '../../acts.ts';
-import { approvedOperation, later, planned } from '../../fixture.ts';
+import { approvedOperation, buildPlanAndFacts, timeAt } from '../../fixture.ts';
 
 /** A forced promote that ended, and the failback that followed it. */
 const away: Operation = {
-  ...approvedOperation([], planned('lost')),
+  ...approvedOperation([], buildPlanAndFacts('lost')),
   id: 'promote-shop-1',
-  noReturn: { act: FAILOVER, how: 'called', at: later(80) },
+  noReturn: { act: FAILOVER, how: 'called', at: timeAt(80) },
   ended: {
     outcome: 'succeeded',
     why: 'so it went',
-    at: later(400),
+    at: timeAt(400),
     report: {
       rto_s: 300,
       rpo_s: 8,
       rpoHow: 'bounded',
       drift: [],
-      noStandbySince: later(300),
+      noStandbySince: timeAt(300),
       fence: '',
       notes: [],
       toDo: [],
@@ -34,7 +34,7 @@ const back: Operation = {
   ...away,
   id: 'failback-shop-1',
   plan: { ...away.plan, kind: 'failback', from: away.plan.to, to: away.plan.from, forced: false },
-  notes: [{ step: 'await-sync', note: { kind: 'in-sync', since: later(3_900) }, at: later(3_900) }],
+  notes: [{ step: 'await-sync', note: { kind: 'in-sync', since: timeAt(3_900) }, at: timeAt(3_900) }],
   ended: undefined,
 };
 
@@ -52,7 +52,7 @@ test('a failback’s summary gives the time without a standby, the data loss and
     ...away,
     home: {
       ...away.home,
-      rescue: { state: 'kept', snapshot: 'muster-rescue-shop-use1', says: '', at: later(900) },
+      rescue: { state: 'kept', snapshot: 'muster-rescue-shop-use1', says: '', at: timeAt(900) },
     },
   };
   const told = summarizeFailback(back, [kept], undefined).join('\n');
@@ -66,9 +66,9 @@ test('a failback’s summary gives the time without a standby, the data loss and
 
 const movedBy = (operation: Operation, by: string | null): Operation => ({
   ...operation,
-  steps: approvedOperation([ended('promote-database', 300, 'done', { by, copiedUntil: null, why: '' })]).steps,
+  steps: approvedOperation([stepDone('promote-database', 300, 'done', { by, copiedUntil: null, why: '' })]).steps,
 });
-const plannedAway: Operation = { ...away, plan: planned('healthy').plan };
+const plannedAway: Operation = { ...away, plan: buildPlanAndFacts('healthy').plan };
 
 test.each([
   ['switchover', true],
@@ -81,7 +81,7 @@ test.each([
 });
 
 test('expects a rescue snapshot when a planned move was manually turned into a failover', () => {
-  const note = { step: 'promote-database', note: { kind: 'failover-observed' }, at: later(200) } as const;
+  const note = { step: 'promote-database', note: { kind: 'failover-observed' }, at: timeAt(200) } as const;
   const forced = { ...movedBy(plannedAway, null), notes: [note] };
   expect(findRescueSnapshot(forced, null)).toMatchObject({ operation: away.id, snapshot: null });
   expect(summarizeFailback(back, [forced], undefined).join()).toContain('is kept so far');
@@ -95,15 +95,15 @@ test('finds when home was last known to be the writer from earlier moves', () =>
   const adopted = { ...moved, request: { ...moved.request, choices: [{ plan }] } } as unknown as Operation;
   expect(findLastTimeKnownAsWriter([adopted], from)).toBeUndefined();
   expect(findLastTimeKnownAsWriter([adopted, { ...movedBy(back, 'switchover'), ended: away.ended }], from)).toBe(
-    later(300),
+    timeAt(300),
   );
 });
 
 describe('the snapshot of a deleted database', () => {
   const plan = { ...away.plan, database: { ...away.plan.database, method: 'detach', rebuild: { stale: null } } };
   const detached = { ...away, plan } as Operation;
-  const data = { snapshot: 'stale-1', at: later(600), since: null, shape: null };
-  const failback = { ...back, steps: approvedOperation([ended('snapshot-stale', 700, 'done', data)]).steps };
+  const data = { snapshot: 'stale-1', at: timeAt(600), since: null, shape: null };
+  const failback = { ...back, steps: approvedOperation([stepDone('snapshot-stale', 700, 'done', data)]).steps };
   const withApproved = (deletion: Parameters<typeof withDeletion>[1]): Operation => ({
     ...failback,
     rounds: failback.rounds.map((round) => ({ ...round, plan: withDeletion(detached.plan, deletion) })),

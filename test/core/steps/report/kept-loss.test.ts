@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { findKeptLoss } from '../../../../core/steps/report/kept-loss.ts';
-import { approvedOperation, HOME, later, STANDBY } from '../../fixture.ts';
+import { approvedOperation, HOME, STANDBY, timeAt } from '../../fixture.ts';
 
 const promote = approvedOperation([]);
 const database = { method: 'adopt', choice: { kept: 'shop-a', givenUp: 'shop-b' } };
@@ -31,7 +31,7 @@ test.each([
   ['users reached the standby later', { users: [{ routedTo: [STANDBY] }] }],
   ['the standby was not stopped', withOutcomes({ fence: 'skipped' })],
   ['a switch led to the standby', withOutcomes({ fence: 'done', 'set-switches': 'done' })],
-  ['Muster stood still', { activity: { settledAt: later(1) } }],
+  ['Muster stood still', { activity: { settledAt: timeAt(1) } }],
   ['it keeps the standby', { plan: { ...promote.plan, database } }],
 ])('the loss of a keep is unknown if %s', (_, changes) => {
   expect(findKeptLoss(createKeep(changes))).toEqual({ rpo_s: null, how: expect.stringContaining('only shop-b') });

@@ -5,20 +5,20 @@ import { createNextPlacementRecord, type RecordedPlacement } from '../../../../c
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { measureOutage } from '../../../../core/steps/report/outage.ts';
 import { PUT_FLAG } from '../../acts.ts';
-import { asked, Streams } from '../../messages-world.ts';
-import { placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { OperationStreams, requestedPromote } from '../../messages-world.ts';
+import { buildPlacement, type PlacementScene, STANDBY } from '../../placements.ts';
 
 const MOVE_WRITER = { kind: 'move-writer', method: 'switchover', globalCluster: 'shop', target: 'west' } as const;
 
-const observe = (streams: Streams, scene: Scene): Streams =>
-  streams.op('users-observed', { ...summarizeUsers(placementOf(scene)), at: streams.now });
+const observe = (streams: OperationStreams, scene: PlacementScene): OperationStreams =>
+  streams.op('users-observed', { ...summarizeUsers(buildPlacement(scene)), at: streams.now });
 
-const callWriter = (streams: Streams, check: { wereUsersServed?: boolean } = {}): Streams =>
+const callWriter = (streams: OperationStreams, check: { wereUsersServed?: boolean } = {}): OperationStreams =>
   streams.start('promote-database').op('step-acting', { step: 'promote-database', act: MOVE_WRITER, ...check });
 
-function measure(streams: Streams, scenes: readonly Scene[] = [], hasHomeAnswered = false): Outage {
+function measure(streams: OperationStreams, scenes: readonly PlacementScene[] = [], hasHomeAnswered = false): Outage {
   const placements: RecordedPlacement[] = [];
-  for (const scene of scenes) placements.push(createNextPlacementRecord(placements.at(-1), placementOf(scene)));
+  for (const scene of scenes) placements.push(createNextPlacementRecord(placements.at(-1), buildPlacement(scene)));
   const data = { writtenAt: streams.now, checks: 3, starting: [], unseen: [], silent: [] };
   const operation = streams.op('step-done', { step: 'verify', outcome: 'done', detail: '', data }).operation();
   const outage = measureOutage(operation, { placements, homeAnsweredAt: hasHomeAnswered ? data.writtenAt : undefined });
@@ -26,7 +26,8 @@ function measure(streams: Streams, scenes: readonly Scene[] = [], hasHomeAnswere
   return outage;
 }
 
-const approvePlannedMove = (): Streams => new Streams().draft({ verdict: 'healthy' }).request().ask().approve();
+const approvePlannedMove = (): OperationStreams =>
+  new OperationStreams().draft({ verdict: 'healthy' }).request().ask().approve();
 
 describe('the upper bound of the downtime', () => {
   test.each([
@@ -57,7 +58,7 @@ describe('the upper bound of the downtime', () => {
 
   test('the downtime does not begin at the fence of a planned move that is forced later', () => {
     const streams = approvePlannedMove().pass(10).start('fence').done('fence', 'no workers', 'not-needed').pass(600);
-    const { plan, planHash } = asked().operation();
+    const { plan, planHash } = requestedPromote().operation();
     streams.op('approval-asked', { round: 2, planHash, deadline: '2027', why: 'lost', nonce: 'n', plan });
     streams.op('approval-decided', { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } });
     expect(measure(callWriter(observe(streams, {}).pass(1), { wereUsersServed: true }).pass(90)).most_s).toBe(90);
@@ -85,15 +86,15 @@ describe('the upper bound of the downtime', () => {
   });
 
   test('the downtime’s upper bound includes the time in which no resolver answered before a forced move', () => {
-    const streams = new Streams().draft({ verdict: 'healthy' }).request('errors', 'failover').ask().approve();
-    const scenes: readonly Scene[] = [{ seconds: 65 }, { dns: 'unknown', seconds: 125 }];
+    const streams = new OperationStreams().draft({ verdict: 'healthy' }).request('errors', 'failover').ask().approve();
+    const scenes: readonly PlacementScene[] = [{ seconds: 65 }, { dns: 'unknown', seconds: 125 }];
     expect(measure(callWriter(streams.pass(300)).pass(90), scenes).most_s).toBe(240 + 90);
   });
 
   test('the downtime has no upper bound if home was down and users were never observed', () => {
-    const streams = callWriter(asked().pass(60).approve()).pass(90);
+    const streams = callWriter(requestedPromote().pass(60).approve()).pass(90);
     const operation = streams.operation();
-    const users = summarizeUsers(placementOf({ home: 'lost', dns: 'unknown' }));
+    const users = summarizeUsers(buildPlacement({ home: 'lost', dns: 'unknown' }));
     const withUsers = <T extends { facts: object }>(one: T): T => ({ ...one, facts: { ...one.facts, users } });
     const data = { writtenAt: streams.now, checks: 3, starting: [], unseen: [], silent: [] };
     const { steps } = streams.op('step-done', { step: 'verify', outcome: 'done', detail: '', data }).operation();
@@ -103,23 +104,23 @@ describe('the upper bound of the downtime', () => {
 });
 
 test('checks that users are served before the first disruptive call, unless they are already down', () => {
-  const served = (): Streams => observe(approvePlannedMove().pass(10), {});
+  const served = (): OperationStreams => observe(approvePlannedMove().pass(10), {});
   expect(shouldCheckUsersBefore(served().operation(), 'promote-database')).toBe(true);
   // The fence of a switchover stops only workers.
   expect(shouldCheckUsersBefore(served().operation(), 'fence')).toBe(false);
   expect(shouldCheckUsersBefore(callWriter(served()).operation(), 'stop-writes')).toBe(false);
   const failing = observe(served().pass(60), { home: 'failing' });
   expect(shouldCheckUsersBefore(failing.operation(), 'promote-database')).toBe(false);
-  expect(shouldCheckUsersBefore(asked().approve().operation(), 'promote-database')).toBe(false);
+  expect(shouldCheckUsersBefore(requestedPromote().approve().operation(), 'promote-database')).toBe(false);
 });
 
 describe('the reported downtime range', () => {
-  type Story = readonly (readonly [from_s: number, scene: Scene])[];
-  const lost: Scene = { home: 'lost' };
-  const moving: Scene = { home: 'lost', writer: null };
-  const early: Scene = { ...moving, dns: [STANDBY], takesRemoteWrites: true };
-  const arrived: Scene = { home: 'lost', writer: STANDBY, dns: [STANDBY] };
-  const awake = (scene: Scene): Scene => ({ ...scene, home: 'ok' });
+  type Story = readonly (readonly [from_s: number, scene: PlacementScene])[];
+  const lost: PlacementScene = { home: 'lost' };
+  const moving: PlacementScene = { home: 'lost', writer: null };
+  const early: PlacementScene = { ...moving, dns: [STANDBY], takesRemoteWrites: true };
+  const arrived: PlacementScene = { home: 'lost', writer: STANDBY, dns: [STANDBY] };
+  const awake = (scene: PlacementScene): PlacementScene => ({ ...scene, home: 'ok' });
 
   /** Home is lost at -100 s. The call is at 88 s, users arrive at 686 s, and the write is at 692 s. */
   function measureStory(story: Story, second: number, isWatched = (_: number) => true, hasHomeAnswered = false) {
@@ -127,7 +128,7 @@ describe('the reported downtime range', () => {
     const scenes = Array.from({ length: 16 }, (_, minute) => -240 + minute * 60 + second)
       .filter((seconds) => seconds < 686 && isWatched(seconds))
       .map((seconds) => ({ ...whole.findLast(([from_s]) => from_s <= seconds)?.[1], seconds }));
-    const streams = callWriter(asked().pass(60).approve()).pass(600).done('switch-traffic', 'moved').pass(4);
+    const streams = callWriter(requestedPromote().pass(60).approve()).pass(600).done('switch-traffic', 'moved').pass(4);
     return measure(streams, scenes, hasHomeAnswered);
   }
 
@@ -225,8 +226,8 @@ describe('the reported downtime range', () => {
   });
 
   test('the downtime’s lower bound excludes a monitoring gap between two outages', () => {
-    const getLeast_s = (scenes: readonly Scene[]) =>
-      measure(callWriter(asked().pass(60).approve()).pass(90), scenes).least_s;
+    const getLeast_s = (scenes: readonly PlacementScene[]) =>
+      measure(callWriter(requestedPromote().pass(60).approve()).pass(90), scenes).least_s;
     const [earlier, latest] = [
       { home: 'failing', seconds: -1_500 },
       { ...lost, seconds: -60 },

@@ -7,12 +7,12 @@ import { createNextPlacementRecord } from '../../../../core/engine/watch/placeme
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { formatLossSentence, formatOutageSentence } from '../../../../core/slack/messages/measured.ts';
 import { findOutageStart, measureOutage } from '../../../../core/steps/report/outage.ts';
-import { asked, Streams } from '../../messages-world.ts';
-import { placementOf, type Scene, STANDBY } from '../../placements.ts';
+import { OperationStreams, requestedPromote } from '../../messages-world.ts';
+import { buildPlacement, type PlacementScene, STANDBY } from '../../placements.ts';
 
 /** Home was lost at the plan of 23:14:00; asked for at :25, approved 60.4 s later, and a write was served after `took_s`. */
-const moved = (took_s: number, more: (streams: Streams) => void = () => undefined): Operation => {
-  const streams = asked().pass(60.4).approve().pass(took_s);
+const moved = (took_s: number, more: (streams: OperationStreams) => void = () => undefined): Operation => {
+  const streams = requestedPromote().pass(60.4).approve().pass(took_s);
   more(streams);
   streams.done('switch-traffic', 'resolvers answer with us-west-2').pass(4);
   const data = { writtenAt: streams.now, checks: 3, starting: [], unseen: [], silent: [] };
@@ -21,9 +21,9 @@ const moved = (took_s: number, more: (streams: Streams) => void = () => undefine
 const whole = ({ deciding_s, approval_s, muster_s }: Outage): number => deciding_s + approval_s + muster_s;
 
 /** The watch's records of these scenes, in their order. */
-function watched(...scenes: readonly Scene[]) {
+function watched(...scenes: readonly PlacementScene[]) {
   const records: ReturnType<typeof createNextPlacementRecord>[] = [];
-  for (const one of scenes) records.push(createNextPlacementRecord(records.at(-1), placementOf(one)));
+  for (const one of scenes) records.push(createNextPlacementRecord(records.at(-1), buildPlacement(one)));
   return records;
 }
 
@@ -67,15 +67,15 @@ test('an outage begins when monitoring detected it, and includes the time until 
 });
 
 describe('the lower bound of the downtime', () => {
-  const answered = (more: (streams: Streams) => void): number => {
+  const answered = (more: (streams: OperationStreams) => void): number => {
     const outage = measureOutage(moved(600, more));
     if (outage === null) throw new Error('it was measured');
     expect(outage.bound).toBe('at-least');
     return getTotalOutage_s(outage);
   };
   const all_s = answered((streams) => streams.pass(300));
-  const seen = (streams: Streams, home: 'ok' | 'lost' | 'fenced') =>
-    streams.op('users-observed', { ...summarizeUsers(placementOf({ home })), at: streams.now }).pass(100);
+  const seen = (streams: OperationStreams, home: 'ok' | 'lost' | 'fenced') =>
+    streams.op('users-observed', { ...summarizeUsers(buildPlacement({ home })), at: streams.now }).pass(100);
 
   test.each(['lost', 'fenced'] as const)(
     'the minimum downtime excludes the time in which home served users before it was %s',
@@ -105,7 +105,7 @@ test('the maximum downtime starts at the last healthy observation', () => {
 });
 
 test('an outage continues while users that Route 53 has moved cannot write', () => {
-  const away = (seconds: number): Scene => ({ home: 'lost', dns: [STANDBY], seconds });
+  const away = (seconds: number): PlacementScene => ({ home: 'lost', dns: [STANDBY], seconds });
   const minutes = Array.from({ length: 20 }, (_, nth) => away(-1_200 + nth * 60));
   const placements = watched({ seconds: -1_320 }, { home: 'lost', seconds: -1_260 }, ...minutes);
   // The oldest record that is read knows the start.
@@ -114,7 +114,7 @@ test('an outage continues while users that Route 53 has moved cannot write', () 
 });
 
 test('finds the start of an outage from observations that are newer than the plan', () => {
-  const minutes = [-120, -60, 5, 65, 125].map((seconds): Scene => ({ home: 'lost', seconds }));
+  const minutes = [-120, -60, 5, 65, 125].map((seconds): PlacementScene => ({ home: 'lost', seconds }));
   const placements = watched({ seconds: -180 }, ...minutes).slice(-2);
   expect(measureOutage(moved(200), { placements })).toMatchObject({
     most_s: 150 + 120 + 292,
@@ -128,16 +128,19 @@ test('downtime in a planned move begins at the first check if home was already f
     { part: 'database', what: 'database', result: 'ok', detail: '' },
     { part: 'frontDoor', what: 'application', result: 'failing', detail: 'HTTP 503' },
   ] as const;
-  const { plan, facts } = asked({ probes }).operation();
+  const { plan, facts } = requestedPromote({ probes }).operation();
   expect(plan.forced).toBe(false);
-  expect(findOutageStart(asked({ probes }).operation())).toEqual({ since: facts.home?.lookedAt[0], bound: 'at-least' });
+  expect(findOutageStart(requestedPromote({ probes }).operation())).toEqual({
+    since: facts.home?.lookedAt[0],
+    bound: 'at-least',
+  });
 });
 
 test('the maximum downtime includes a temporary outage between planning and the first change', () => {
   const bound_s = (isInterrupted: boolean): number => {
-    const streams = new Streams().draft({ verdict: 'healthy' }).request().ask().approve().pass(100);
-    const observe = (scene: Scene) =>
-      streams.op('users-observed', { ...summarizeUsers(placementOf(scene)), at: streams.now });
+    const streams = new OperationStreams().draft({ verdict: 'healthy' }).request().ask().approve().pass(100);
+    const observe = (scene: PlacementScene) =>
+      streams.op('users-observed', { ...summarizeUsers(buildPlacement(scene)), at: streams.now });
     observe(isInterrupted ? { home: 'lost' } : {}).pass(240);
     observe({}).pass(500);
     const act = { kind: 'move-writer', method: 'switchover', globalCluster: 'shop', target: 'west' } as const;
@@ -156,29 +159,33 @@ test('the maximum downtime includes a temporary outage between planning and the 
 });
 
 test('downtime is not measured if no successful write was observed', () => {
-  expect(measureOutage(asked().pass(60).approve().operation())).toBeNull();
+  expect(measureOutage(requestedPromote().pass(60).approve().operation())).toBeNull();
 });
 
 test('an outage that Route 53 ended before the request is measured only from monitoring data', () => {
-  const served: Scene = { home: 'lost', dns: [STANDBY], writer: 'none' };
+  const served: PlacementScene = { home: 'lost', dns: [STANDBY], writer: 'none' };
   const operation = moved(200);
-  const users = summarizeUsers(placementOf(served));
+  const users = summarizeUsers(buildPlacement(served));
   const withUsers = <T extends { facts: object }>(one: T): T => ({ ...one, facts: { ...one.facts, users } });
   const choices = operation.request.choices.map(withUsers);
   const ended = { ...operation, rounds: operation.rounds.map(withUsers), request: { ...operation.request, choices } };
   expect(measureOutage(ended)).toBeNull();
-  const lost = (seconds: number): Scene => ({ home: 'lost', writer: 'none', seconds });
+  const lost = (seconds: number): PlacementScene => ({ home: 'lost', writer: 'none', seconds });
   const placements = watched({ seconds: -600 }, lost(-540), lost(-480), lost(-420), { ...served, seconds: -360 });
   const outage = measureOutage(ended, { placements });
   expect([outage?.bound, outage && getTotalOutage_s(outage)]).toEqual(['seen', 180]);
 });
 
 describe('an outage that Route 53 ended before an inconclusive plan', () => {
-  const toScene = (seconds: number, home: 'lost' | 'failing' = 'lost'): Scene => ({ home, writer: 'none', seconds });
-  const toMoved = (scene: Scene): Scene => ({ ...scene, dns: [STANDBY] });
-  function measure(...scenes: readonly Scene[]): Outage | null {
+  const toScene = (seconds: number, home: 'lost' | 'failing' = 'lost'): PlacementScene => ({
+    home,
+    writer: 'none',
+    seconds,
+  });
+  const toMoved = (scene: PlacementScene): PlacementScene => ({ ...scene, dns: [STANDBY] });
+  function measure(...scenes: readonly PlacementScene[]): Outage | null {
     const operation = moved(200);
-    const users = { ...summarizeUsers(placementOf(toMoved(toScene(-1)))), canWrite: 'unknown' };
+    const users = { ...summarizeUsers(buildPlacement(toMoved(toScene(-1)))), canWrite: 'unknown' };
     const withUsers = <T extends { facts: object }>(one: T): T => ({ ...one, facts: { ...one.facts, users } });
     const request = { ...operation.request, choices: operation.request.choices.map(withUsers) };
     const placements = watched(...scenes, toMoved(toScene(10)));
@@ -202,7 +209,7 @@ describe('an outage that Route 53 ended before an inconclusive plan', () => {
 describe('the report’s wording', () => {
   const base = { since: '2026-11-20T03:00:10.000Z', until: '2026-11-20T03:08:36.000Z' };
   const outage = { ...base, deciding_s: 152, approval_s: 54, muster_s: 300 };
-  const plan = { ...asked().operation().plan, forced: true };
+  const plan = { ...requestedPromote().operation().plan, forced: true };
   const ended = (report: Partial<Report>) => ({ plan, ended: { report } }) as unknown as Operation;
   const lag = { lag_s: 0.2, at: '2026-11-20T02:59:02.000Z' };
 
@@ -242,7 +249,10 @@ describe('the report’s wording', () => {
   });
 
   test('the report shows only the maximum loss for a read replica', () => {
-    const facts = { ...asked().operation().facts, lag: known({ lag_ms: 49_000, age_s: 4, newest_ms: 49_000 }) };
+    const facts = {
+      ...requestedPromote().operation().facts,
+      lag: known({ lag_ms: 49_000, age_s: 4, newest_ms: 49_000 }),
+    };
     expect(formatLossSentence({ ...ended({ rpo_s: 216, lag }), facts })).toBe('Writes lost: at most 3 min 36 s');
   });
 

@@ -5,15 +5,15 @@ import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../../../core/base/side.ts';
 import { listFormerTargetWarnings } from '../../../../core/plan/former-targets.ts';
 import { listChangesToUndo, listFormerRecordSets } from '../../../../core/steps/switch-traffic/earlier-changes.ts';
-import { operationWith } from '../../../lambdas/reconciler/operations.ts';
-import { acted } from '../../../lambdas/steps/fixture.ts';
-import { END, resource } from '../../acts.ts';
-import { config, HOME, shop } from '../../fixture.ts';
+import { buildOperation } from '../../../lambdas/reconciler/operations.ts';
+import { stepActing } from '../../../lambdas/steps/fixture.ts';
+import { END_OPERATION, parseResource } from '../../acts.ts';
+import { buildTestConfig, getShop, HOME } from '../../fixture.ts';
 
-const { home, standby, record: Name } = requireZone(shop().traffic);
-const blog = config().applications['blog'] ?? expect.unreachable();
+const { home, standby, record: Name } = requireZone(getShop().traffic);
+const blog = buildTestConfig().applications['blog'] ?? expect.unreachable();
 const traffic = { ...requireZone(blog.traffic), record: Name, home, standby };
-const app = { ...shop(), traffic };
+const app = { ...getShop(), traffic };
 const PAGE = 'd1.cloudfront.net';
 const GREEN = `green.elb.${HOME}.amazonaws.com`;
 
@@ -28,8 +28,8 @@ const plain = (Type: string, Value: string): RecordSet => ({ Name, Type, TTL: 30
 /** Plans a promote of these sets, people's change to each moved set, and then both ways back. */
 function moveAndReturn(found: readonly RecordSet[], changeByHand = (set: RecordSet) => set) {
   const sets = planRecordMoves(found, traffic);
-  const change = { resource: resource(`record ${Name}`), region: 'global', before: '', after: '', sets };
-  const operations = [operationWith([acted('switch-traffic', END, 110, change)])];
+  const change = { resource: parseResource(`record ${Name}`), region: 'global', before: '', after: '', sets };
+  const operations = [buildOperation([stepActing('switch-traffic', END_OPERATION, 110, change)])];
   const current = found.map((set) => {
     const move = sets.find(({ before }) => before === set);
     return move ? changeByHand(move.after) : set;

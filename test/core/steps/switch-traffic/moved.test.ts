@@ -7,17 +7,18 @@ import {
   lacksConfirmedPin,
   RECORDS_MOVED_NOTE,
 } from '../../../../core/steps/switch-traffic/moved.ts';
-import { end, lifted, noReturn } from '../../../lambdas/reconciler/operations.ts';
-import { ended } from '../../../lambdas/steps/fixture.ts';
+import { fenceLiftedAt, noReturnAt, operationEnded } from '../../../lambdas/reconciler/operations.ts';
+import { stepDone } from '../../../lambdas/steps/fixture.ts';
 import { lifted as seenBackHome } from '../../../lambdas/steps/promotion-events.ts';
-import { approvedOperation, planned, STANDBY, timed } from '../../fixture.ts';
+import { approvedOperation, buildPlanAndFacts, eventAt, STANDBY } from '../../fixture.ts';
 
-const lost = planned('lost');
-const moveWith = (events: readonly ReturnType<typeof timed>[]) => approvedOperation([noReturn(80), ...events], lost);
+const lost = buildPlanAndFacts('lost');
+const moveWith = (events: readonly ReturnType<typeof eventAt>[]) =>
+  approvedOperation([noReturnAt(80), ...events], lost);
 const noted = (note: Note) =>
-  timed({ type: 'step-noted', by: 'reconciler', data: { step: 'switch-traffic', note } }, 500);
-const left = ended('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true });
-const succeeded = end('succeeded', 400);
+  eventAt({ type: 'step-noted', by: 'reconciler', data: { step: 'switch-traffic', note } }, 500);
+const left = stepDone('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true });
+const succeeded = operationEnded('succeeded', 400);
 
 describe('the traffic change that switch-traffic left to the reconciler', () => {
   test.each([
@@ -36,10 +37,10 @@ describe('the traffic change that switch-traffic left to the reconciler', () => 
       false,
     ],
     ['is dropped once home serves again', [left, succeeded, seenBackHome(500)], false, false],
-    ['stays due after an unfence, which moves no user', [left, succeeded, lifted(500)], true, true],
+    ['stays due after an unfence, which moves no user', [left, succeeded, fenceLiftedAt(500)], true, true],
     [
       'does not exist if the step did everything',
-      [ended('switch-traffic', 300, 'done', { pinned: true }), succeeded],
+      [stepDone('switch-traffic', 300, 'done', { pinned: true }), succeeded],
       false,
       false,
     ],
@@ -58,7 +59,7 @@ describe('the traffic change that switch-traffic left to the reconciler', () => 
       return [hasRecordSetsLeadingHome(operation), lacksConfirmedPin(operation)];
     };
     expect(isDue([left, succeeded])).toEqual([true, true]);
-    expect(isDue([left, succeeded, lifted(500)])).toEqual([false, false]);
+    expect(isDue([left, succeeded, fenceLiftedAt(500)])).toEqual([false, false]);
   });
   test('does not force the health check unhealthy after a move that removed the S3 flag', () => {
     const plan = { ...lost.plan, traffic: { ...lost.plan.traffic, flag: 'lifted' } } as const;
@@ -66,6 +67,6 @@ describe('the traffic change that switch-traffic left to the reconciler', () => 
   });
   test('findLastMove reports a deferred DNS change only if the move succeeded', () => {
     expect(findLastMove([moveWith([left, succeeded])])).toEqual({ to: STANDBY, hasRecordsLeft: true });
-    expect(findLastMove([moveWith([left, end('failed', 400)])])).toBeUndefined();
+    expect(findLastMove([moveWith([left, operationEnded('failed', 400)])])).toBeUndefined();
   });
 });

@@ -5,25 +5,32 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { isKeepVoidedBy } from '../../../../core/steps/switch-traffic/gone-on.ts';
 import { findStandbyWriteRisk } from '../../../../core/steps/switch-traffic/users-stayed.ts';
-import { withApi } from '../../../lambdas/entrances-fixture.ts';
-import { end, fenceStep, homeStopped, lifted, lost, noReturn } from '../../../lambdas/reconciler/operations.ts';
-import { approvedOperation, later, shop, termsWith, timed } from '../../fixture.ts';
+import { withApiEntrance } from '../../../lambdas/entrances-fixture.ts';
+import {
+  FORCED_PROMOTE,
+  fenceLiftedAt,
+  fenceStepDone,
+  homeStopped,
+  noReturnAt,
+  operationEnded,
+} from '../../../lambdas/reconciler/operations.ts';
+import { approvedOperation, buildTerms, eventAt, getShop, timeAt } from '../../fixture.ts';
 
-type Timed = ReturnType<typeof timed>;
+type Timed = ReturnType<typeof eventAt>;
 
-const { from: HOME, to: STANDBY } = lost.plan;
+const { from: HOME, to: STANDBY } = FORCED_PROMOTE.plan;
 const by = 'muster';
 const act = { kind: 'set-switch', name: 'db', to: STANDBY } as const;
 
 function seeUsers(routedTo: readonly string[], at_s: number, more = {}): Timed {
-  const data = { at: later(at_s), canWrite: 'none', regions: [], routedTo, writer: STANDBY, ...more } as const;
-  return timed({ type: 'users-observed', by, data }, at_s);
+  const data = { at: timeAt(at_s), canWrite: 'none', regions: [], routedTo, writer: STANDBY, ...more } as const;
+  return eventAt({ type: 'users-observed', by, data }, at_s);
 }
-const call = (step: StepId, at_s: number): Timed => timed({ type: 'step-acting', by, data: { step, act } }, at_s);
+const call = (step: StepId, at_s: number): Timed => eventAt({ type: 'step-acting', by, data: { step, act } }, at_s);
 const finish = (step: StepId, at_s: number, outcome: 'done' | 'skipped' | 'not-needed' = 'done'): Timed =>
-  timed({ type: 'step-done', by, data: { step, outcome, detail: '' } }, at_s);
+  eventAt({ type: 'step-done', by, data: { step, outcome, detail: '' } }, at_s);
 const seeSwitch = (isSet: boolean, more = {}): Timed =>
-  timed(
+  eventAt(
     {
       type: 'step-noted',
       by,
@@ -32,17 +39,17 @@ const seeSwitch = (isSet: boolean, more = {}): Timed =>
     101,
   );
 const promote = (events: readonly Timed[]): Operation =>
-  approvedOperation([seeUsers([HOME], 61), noReturn(70), ...events], lost);
+  approvedOperation([seeUsers([HOME], 61), noReturnAt(70), ...events], FORCED_PROMOTE);
 
 const EMPTY = { isStandbyEmpty: true };
 const SWITCHED = call('set-switches', 100);
-const FENCED = fenceStep('fenced', 80);
+const FENCED = fenceStepDone('fenced', 80);
 const TRAFFIC_ACCEPTED = [
   call('switch-traffic', 100),
-  timed({ type: 'step-accepted', by, data: { step: 'switch-traffic', act } }, 300),
+  eventAt({ type: 'step-accepted', by, data: { step: 'switch-traffic', act } }, 300),
 ];
-const FENCED_AGAIN = timed({ type: 'fence-acting', by, data: homeStopped(0).event.data as never }, 200);
-const HOME_LOST = timed({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 200);
+const FENCED_AGAIN = eventAt({ type: 'fence-acting', by, data: homeStopped(0).event.data as never }, 200);
+const HOME_LOST = eventAt({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 200);
 
 test.each<[string, string | undefined, readonly Timed[]]>([
   ['there are no switches', undefined, [finish('set-switches', 100, 'not-needed')]],
@@ -54,22 +61,27 @@ test.each<[string, string | undefined, readonly Timed[]]>([
   [
     'an event came long after the end',
     'unobserved',
-    [finish('preflight', 80), seeUsers([STANDBY], 100, EMPTY), end('failed', 110), lifted(9000, false)],
+    [
+      finish('preflight', 80),
+      seeUsers([STANDBY], 100, EMPTY),
+      operationEnded('failed', 110),
+      fenceLiftedAt(9000, false),
+    ],
   ],
   ['the traffic has moved', 'traffic', [finish('switch-traffic', 100)]],
-  ['a switch was called, and home is not fenced', 'switch', [fenceStep('unreachable', 80), SWITCHED]],
+  ['a switch was called, and home is not fenced', 'switch', [fenceStepDone('unreachable', 80), SWITCHED]],
   ['a switch moved by itself', 'switch', [seeSwitch(true)]],
   ['people skipped the switches', 'switch', [finish('set-switches', 100, 'skipped')]],
   ['AWS refused the switch', undefined, [SWITCHED, seeSwitch(false, { refused: act })]],
   ['home was fenced before the switch', undefined, [FENCED, SWITCHED]],
-  ['home was fenced after the switch', 'switch', [SWITCHED, fenceStep('fenced', 120)]],
+  ['home was fenced after the switch', 'switch', [SWITCHED, fenceStepDone('fenced', 120)]],
   ['home had to be fenced again', 'switch', [FENCED, SWITCHED, FENCED_AGAIN]],
   ['a fenced home was out of sight', 'switch', [FENCED, SWITCHED, HOME_LOST]],
-  ['the fence was lifted', 'switch', [FENCED, SWITCHED, lifted(200, false)]],
+  ['the fence was lifted', 'switch', [FENCED, SWITCHED, fenceLiftedAt(200, false)]],
   ['DNS gave no answer', 'unobserved', [seeUsers([], 100), seeUsers([HOME], 160)]],
   ['a resolver was silent', 'unobserved', [seeUsers([HOME], 100, { hasSilentResolver: true })]],
   ['a change of the traffic was accepted', 'unobserved', TRAFFIC_ACCEPTED],
-  ['the promote has ended', 'unobserved', [end('failed', 200)]],
+  ['the promote has ended', 'unobserved', [operationEnded('failed', 200)]],
 ])('if %s, the risk of users’ writes in the standby is %s', (_, risk, events) => {
   expect(findStandbyWriteRisk(promote(events))).toBe(risk);
 });
@@ -81,17 +93,17 @@ function draftKeep(usersStayed?: UsersStayed): Operation {
   return {
     ...base,
     plan: { ...base.plan, kind: 'failback', from: STANDBY, to: HOME, database } as Operation['plan'],
-    facts: { ...base.facts, lastWriter: { side: 'standby', at: later(70), usersStayed } },
-    request: { ...base.request, draftedAt: later(200), requestedAt: undefined },
+    facts: { ...base.facts, lastWriter: { side: 'standby', at: timeAt(70), usersStayed } },
+    request: { ...base.request, draftedAt: timeAt(200), requestedAt: undefined },
   };
 }
 
 test.each<[string, boolean, readonly Timed[], UsersStayed?]>([
   ['only tries again', false, [call('switch-traffic', 300), seeUsers([HOME], 300)], { workers: [] }],
-  ['has failed where it was stuck', false, [end('failed', 300)], { workers: [] }],
-  ['had succeeded before', false, [finish('switch-traffic', 100), end('succeeded', 110)]],
+  ['has failed where it was stuck', false, [operationEnded('failed', 300)], { workers: [] }],
+  ['had succeeded before', false, [finish('switch-traffic', 100), operationEnded('succeeded', 110)]],
   ['has lost sight of users since', true, [seeUsers([], 300)], { workers: [] }],
-  ['has succeeded since', true, [end('succeeded', 300)]],
+  ['has succeeded since', true, [operationEnded('succeeded', 300)]],
   ['has set the switches since', true, [finish('set-switches', 300)]],
   ['has changed the traffic since', true, TRAFFIC_ACCEPTED],
   ['has seen users arrive since', true, [seeUsers([STANDBY], 300)]],
@@ -103,7 +115,7 @@ test.each<[string, boolean, readonly Timed[], UsersStayed?]>([
 });
 
 test('a move voids neither a requested keep, nor a plan without keep, nor one that keeps its target', () => {
-  const [draft, move] = [draftKeep(), promote([end('succeeded', 300)])];
+  const [draft, move] = [draftKeep(), promote([operationEnded('succeeded', 300)])];
   const others = [
     { ...draft, request: move.request },
     { ...draft, plan: { ...move.plan, from: STANDBY, to: HOME } },
@@ -119,7 +131,9 @@ test('a warning names three workers, and counts the others', () => {
 });
 
 test('users of a further entrance on API Gateway may have moved unseen', () => {
-  const app = withApi(shop(), { standby: { target: `d-1.execute-api.${STANDBY}.amazonaws.com`, zoneId: 'Z1' } });
-  const operation = approvedOperation([seeUsers([HOME], 61), noReturn(70)], lost, termsWith(app));
+  const app = withApiEntrance(getShop(), {
+    standby: { target: `d-1.execute-api.${STANDBY}.amazonaws.com`, zoneId: 'Z1' },
+  });
+  const operation = approvedOperation([seeUsers([HOME], 61), noReturnAt(70)], FORCED_PROMOTE, buildTerms(app));
   expect(findStandbyWriteRisk(operation)).toBe('unobserved');
 });

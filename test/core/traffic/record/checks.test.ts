@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { CheckContext, CheckOutcome } from '../../../../core/checks/check.ts';
 import { RECORD_CHECKS } from '../../../../core/traffic/record/checks.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 
 async function checkZone(AcceleratedRecoveryStatus: string, changes: object = {}): Promise<CheckOutcome | undefined> {
-  const app = { ...shop(), traffic: { ...shop().traffic, strategy: 'record' }, ...changes };
+  const app = { ...getShop(), traffic: { ...getShop().traffic, strategy: 'record' }, ...changes };
   const read = async () => ({ HostedZone: { Name: 'example.com.', Features: { AcceleratedRecoveryStatus } } });
   const check = RECORD_CHECKS.find(({ id }) => id === 'accelerated-recovery');
   return (await check?.run({ app, appName: 'shop', read } as unknown as CheckContext))?.[0];

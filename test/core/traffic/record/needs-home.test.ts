@@ -7,13 +7,13 @@ import { findHoldingFinding } from '../../../../core/features/armed/holding-find
 import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
 import { findRecordObstacles } from '../../../../core/features/watch/record-obstacles.ts';
 import { needsHomeCheck } from '../../../../core/traffic/record/needs-home.ts';
-import { answering, NOW } from '../../features/readiness/world.ts';
-import { shop } from '../../fixture.ts';
+import { fakeAnswers, NOW } from '../../features/readiness/world.ts';
+import { getShop } from '../../fixture.ts';
 
-const { home, standby } = shop().traffic;
+const { home, standby } = getShop().traffic;
 const toEntrance = (record: string, names: string[] = []) => ({ record, names, hostedZoneId: 'Z', home, standby });
 const APP = {
-  ...shop(),
+  ...getShop(),
   traffic: {
     strategy: 'record',
     ...toEntrance('shop.example', ['www.example']),
@@ -35,7 +35,7 @@ const SETS = {
 type Zone = Readonly<Record<string, keyof typeof SETS | 'silent'>>;
 
 function check(zone: Zone, changes: Partial<CheckContext> = {}) {
-  const read = answering({
+  const read = fakeAnswers({
     'route53:ListResourceRecordSets': ({ input }) => {
       const [label = ''] = String(input['StartRecordName']).split('.');
       const kind = zone[label] ?? zone['rest'] ?? 'pair';

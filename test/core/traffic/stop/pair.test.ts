@@ -3,9 +3,9 @@ import { formatFlagPath, parseFlagPath } from '../../../../core/aws/flag-path.ts
 import { withRecordTarget } from '../../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../../core/aws/record-sets.ts';
 import { buildFailoverPairSets, diffRecordSets, listFailoverPairBlockers } from '../../../../core/traffic/stop/pair.ts';
-import { shop } from '../../fixture.ts';
+import { getShop } from '../../fixture.ts';
 
-const { traffic: configured } = shop();
+const { traffic: configured } = getShop();
 if (configured.strategy !== 'stop') throw new Error('the shop has another strategy than stop');
 const traffic = { ...configured, names: ['www.example.com'] };
 const to = (side: 'home' | 'standby', more: RecordSet = {}): RecordSet =>

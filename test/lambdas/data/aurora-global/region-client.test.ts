@@ -9,8 +9,8 @@ import {
   observeAuroraDatabase,
 } from '../../../../lambdas/data/aurora-global/region-client.ts';
 import { hasHomeWrittenSince } from '../../../../lambdas/plan/home-writes.ts';
-import { HOME_CLUSTER, STANDBY_CLUSTER, shop } from '../../../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts';
+import { getShop, HOME_CLUSTER, STANDBY_CLUSTER } from '../../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, serverError, timeoutError } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -33,7 +33,7 @@ const global = (change: object = {}) => ({
 });
 
 describe('the global cluster', () => {
-  const seen = (answers: Readonly<Record<string, Answer>> = global()) => {
+  const seen = (answers: Readonly<Record<string, FakeAwsAnswer>> = global()) => {
     fakeAws(answers);
     return client().readGlobalCluster('shop');
   };
@@ -67,15 +67,15 @@ describe('the global cluster', () => {
     expect(await seen(global(change))).toMatchObject(expected);
   });
 
-  test.each<[string, Readonly<Record<string, Answer>>]>([
-    ['by an error', { DescribeGlobalClusters: no('GlobalClusterNotFoundFault') }],
+  test.each<[string, Readonly<Record<string, FakeAwsAnswer>>]>([
+    ['by an error', { DescribeGlobalClusters: clientError('GlobalClusterNotFoundFault') }],
     ['by an empty list', { DescribeGlobalClusters: { GlobalClusters: [] } }],
     ['by no list', { DescribeGlobalClusters: {} }],
   ])('returns undefined when RDS signals a missing global cluster %s', async (_, answers) => {
     expect(await seen(answers)).toBeUndefined();
   });
 
-  test.each([no('AccessDenied'), fails(), silence(), no('DBClusterNotFoundFault')])(
+  test.each([clientError('AccessDenied'), serverError(), timeoutError(), clientError('DBClusterNotFoundFault')])(
     'rethrows other errors from DescribeGlobalClusters (%s)',
     async (error) => {
       await expect(seen({ DescribeGlobalClusters: error })).rejects.toBe(error);
@@ -110,7 +110,7 @@ describe('a cluster', () => {
       memberOf: 'shop',
       source: HOME_CLUSTER,
     });
-    expect(inputsOf(calls, 'DescribeDBInstances')).toEqual([
+    expect(listInputs(calls, 'DescribeDBInstances')).toEqual([
       { Filters: [{ Name: 'db-cluster-id', Values: ['shop-usw2'] }] },
     ]);
   });
@@ -151,7 +151,7 @@ describe('the replication lag', () => {
   test('returns the newest lag data point with its age', async () => {
     const { calls, lag } = read({ Values: [120, 9_000], Timestamps: [at(-90), at(-150)] });
     expect(await lag).toEqual({ known: true, value: { lag_ms: 120, age_s: 90 } });
-    expect(inputsOf(calls, 'GetMetricData')[0]).toMatchObject({
+    expect(listInputs(calls, 'GetMetricData')[0]).toMatchObject({
       StartTime: at(-1_800),
       EndTime: at(0),
       ScanBy: 'TimestampDescending',
@@ -219,7 +219,7 @@ describe('Aurora promotion calls', () => {
     expect(calls).toEqual([]);
   });
   test('rethrows the RDS error when a failover is refused', async () => {
-    fakeAws({ FailoverGlobalCluster: no('InvalidGlobalClusterStateFault') });
+    fakeAws({ FailoverGlobalCluster: clientError('InvalidGlobalClusterStateFault') });
     await expect(client().promote(plan('failover'))).rejects.toThrow('InvalidGlobalClusterStateFault');
   });
 });
@@ -256,23 +256,23 @@ describe('the full observation of a database', () => {
     DescribeDBInstances: {},
     GetMetricData: {},
   };
-  const observe = (answers: Readonly<Record<string, Answer>>, now_ms: number | undefined = NOW_MS) => {
+  const observe = (answers: Readonly<Record<string, FakeAwsAnswer>>, now_ms: number | undefined = NOW_MS) => {
     const calls = fakeAws({ ...well, ...answers });
     const home = createAuroraRegionClient('us-east-1', getClientOptions({}, STANDARD_RETRY));
     return observeAuroraDatabase(client(), home, names, now_ms).then((seen) => ({ seen, calls }));
   };
   test('the database state is unknown when DescribeGlobalClusters does not answer', async () => {
-    expect((await observe({ DescribeGlobalClusters: silence() })).seen).toEqual({
+    expect((await observe({ DescribeGlobalClusters: timeoutError() })).seen).toEqual({
       known: false,
       why: 'no answer',
     });
   });
   test('reports a missing global cluster with the status `not there`', async () => {
-    const { seen } = await observe({ DescribeGlobalClusters: no('GlobalClusterNotFoundFault') });
+    const { seen } = await observe({ DescribeGlobalClusters: clientError('GlobalClusterNotFoundFault') });
     expect(seen).toMatchObject({ known: true, value: { status: 'not there', members: [] } });
   });
   test('gives the error for each database detail that cannot be read', async () => {
-    const { seen } = await observe({ DescribeDBClusters: fails('Down'), GetMetricData: no('Denied') });
+    const { seen } = await observe({ DescribeDBClusters: serverError('Down'), GetMetricData: clientError('Denied') });
     expect(seen).toMatchObject({
       known: true,
       value: {
@@ -298,11 +298,11 @@ describe('the full observation of a database', () => {
 
 describe('hasHomeWrittenSince', () => {
   const NOW_S = NOW_MS / 1000;
-  const wrote = (answer: Answer) => {
+  const wrote = (answer: FakeAwsAnswer) => {
     fakeAws({ GetMetricData: answer });
-    return hasHomeWrittenSince(new Date((NOW_S - 300) * 1000).toISOString(), shop(), NOW_MS);
+    return hasHomeWrittenSince(new Date((NOW_S - 300) * 1000).toISOString(), getShop(), NOW_MS);
   };
-  const point = (age_s: number, lag_ms: number): Answer => ({
+  const point = (age_s: number, lag_ms: number): FakeAwsAnswer => ({
     MetricDataResults: [{ Id: 'metric0', Values: [lag_ms], Timestamps: [new Date((NOW_S - age_s) * 1000)] }],
   });
   test('an unreachable home counts as alive when newer writes from it have replicated', async () => {
@@ -312,7 +312,7 @@ describe('hasHomeWrittenSince', () => {
     ['an older point', point(301, 200)],
     ['a point that says how far behind the copy is by now', point(120, 181_000)],
     ['no data point', { MetricDataResults: [] }],
-    ['no answer', silence()],
+    ['no answer', timeoutError()],
   ])('assumes no new writes at home when the lag metric gives %s', async (_, answer) => {
     expect(await wrote(answer)).toBe(false);
   });

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
 import { createClusterSnapshotClient } from '../../../../lambdas/data/aurora-global/snapshots.ts';
-import { fails, fakeAws, inputsOf, inTurn, no, silence } from '../../aws.ts';
+import { answerInTurn, clientError, fakeAws, listInputs, serverError, timeoutError } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -11,7 +11,7 @@ const shown = (id: string, more: object = {}) => ({ DBClusterSnapshotIdentifier:
 
 test('lists only Aurora’s failover snapshots and Muster’s copies, across all pages', async () => {
   const calls = fakeAws({
-    DescribeDBClusterSnapshots: inTurn(
+    DescribeDBClusterSnapshots: answerInTurn(
       {
         DBClusterSnapshots: [shown('rds:shop-use1-2026-11-21'), shown('by-hand'), shown('old-muster-rescue-x')],
         Marker: 'more',
@@ -24,13 +24,13 @@ test('lists only Aurora’s failover snapshots and Muster’s copies, across all
     [RESCUE, 'unknown'],
     ['muster-rescue-x', 'available'],
   ]);
-  expect(inputsOf(calls, 'DescribeDBClusterSnapshots').map((input) => input['Marker'])).toEqual([undefined, 'more']);
+  expect(listInputs(calls, 'DescribeDBClusterSnapshots').map((input) => input['Marker'])).toEqual([undefined, 'more']);
 });
 
 test('treats a missing snapshot list as empty and rethrows RDS errors', async () => {
   fakeAws({ DescribeDBClusterSnapshots: {} });
   expect(await client().list('shop-use1')).toEqual([]);
-  for (const error of [no('AccessDenied'), fails(), silence()]) {
+  for (const error of [clientError('AccessDenied'), serverError(), timeoutError()]) {
     fakeAws({ DescribeDBClusterSnapshots: error });
     await expect(client().list('shop-use1')).rejects.toBe(error);
     await expect(client().find('x')).rejects.toBe(error);
@@ -38,14 +38,14 @@ test('treats a missing snapshot list as empty and rethrows RDS errors', async ()
 });
 
 test('returns undefined for a snapshot that does not exist', async () => {
-  fakeAws({ DescribeDBClusterSnapshots: no('DBClusterSnapshotNotFoundFault') });
+  fakeAws({ DescribeDBClusterSnapshots: clientError('DBClusterSnapshotNotFoundFault') });
   expect(await client().find('x')).toBeUndefined();
 });
 
 test('a snapshot copy has the given name, and is tagged with its operation', async () => {
   const calls = fakeAws({ CopyDBClusterSnapshot: {} });
   await client().copy(RESCUE, 'muster-rescue-x', 'failback-shop-1');
-  expect(inputsOf(calls, 'CopyDBClusterSnapshot')).toEqual([
+  expect(listInputs(calls, 'CopyDBClusterSnapshot')).toEqual([
     {
       SourceDBClusterSnapshotIdentifier: RESCUE,
       TargetDBClusterSnapshotIdentifier: 'muster-rescue-x',

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import type { ReplicaApp } from '../../../../core/data/rds-replica/config.ts';
 import { getBestEffortOptions } from '../../../../lambdas/base/client-options.ts';
 import { promoteReplica } from '../../../../lambdas/data/rds-replica/promote.ts';
-import { shop } from '../../../core/fixture.ts';
+import { getShop } from '../../../core/fixture.ts';
 
 const send = vi.hoisted(() => vi.fn());
 vi.mock('../../../../lambdas/aws/rds.ts', () => ({ getRdsClient: () => ({ send }) }));
@@ -38,7 +38,7 @@ test.each([
     });
     const app = { home: 'us-west-2', standby: 'us-east-1' } as ReplicaApp;
     const [result] = await Promise.allSettled([
-      promoteReplica(app, PLAN, getBestEffortOptions(shop(), 1000), undefined),
+      promoteReplica(app, PLAN, getBestEffortOptions(getShop(), 1000), undefined),
     ]);
     expect([result.status, calls]).toEqual([status, expectedCalls]);
   },

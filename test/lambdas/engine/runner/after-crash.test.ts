@@ -3,25 +3,38 @@ import { createStreamNames, type Stream } from '../../../../core/base/streams.ts
 import type { Ledger } from '../../../../lambdas/engine/ledger.ts';
 import { formatCrash, handleCrash } from '../../../../lambdas/engine/runner/after-crash.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { chain, config, ID, later, opening, planned, timed, vote } from '../../../core/fixture.ts';
-import { ended } from '../../steps/fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  chainEvents,
+  eventAt,
+  listRequestEvents,
+  OPERATION_ID,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { stepDone } from '../../steps/fixture.ts';
 
-const from = planned();
+const from = buildPlanAndFacts();
 const HOUR_S = 3_600;
 
 /** What `crashed` answers about `verify`, so many seconds after the draft; and what it wrote. */
 async function crashed(
-  more: readonly ReturnType<typeof timed>[],
+  more: readonly ReturnType<typeof eventAt>[],
   seconds: number,
   step: 'verify' | 'report' = 'verify',
 ) {
   const yes = { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } } as const;
-  const streams: Record<string, readonly ReturnType<typeof timed>[]> = {
-    op: [...opening(from.plan, from.facts), timed({ type: 'approval-decided', by: 'muster', data: yes }, 60), ...more],
-    vote: [vote('bo', 'approve', 59, from.plan)],
+  const streams: Record<string, readonly ReturnType<typeof eventAt>[]> = {
+    op: [
+      ...listRequestEvents(from.plan, from.facts),
+      eventAt({ type: 'approval-decided', by: 'muster', data: yes }, 60),
+      ...more,
+    ],
+    vote: [castVote('bo', 'approve', 59, from.plan)],
   };
   const written: string[] = [];
-  const read = async (stream: Stream) => chain(stream, streams[stream.split('#')[0] ?? ''] ?? []);
+  const read = async (stream: Stream) => chainEvents(stream, streams[stream.split('#')[0] ?? ''] ?? []);
   const ledger: Ledger = {
     ...createStreamNames('us-west-2'),
     read,
@@ -35,16 +48,21 @@ async function crashed(
       return { records: [], appended: undefined };
     },
   };
-  const getNow_ms = (): number => Date.parse(later(seconds));
-  const world = { config: config(), ledger, getNow_ms, createNonce: () => 'n0nce' } as unknown as StepDependencies;
+  const getNow_ms = (): number => Date.parse(timeAt(seconds));
+  const world = {
+    config: buildTestConfig(),
+    ledger,
+    getNow_ms,
+    createNonce: () => 'n0nce',
+  } as unknown as StepDependencies;
   const error = { Error: 'Runtime.ExitError', Cause: 'signal: killed' };
-  return { answer: await handleCrash({ operation: ID, step, error }, world), written };
+  return { answer: await handleCrash({ operation: OPERATION_ID, step, error }, world), written };
 }
-const paused = timed(
+const paused = eventAt(
   {
     type: 'step-paused',
     by: 'step:verify',
-    data: { step: 'verify', why: 'it died', deadline: later(100_000), nonce: 'n' },
+    data: { step: 'verify', why: 'it died', deadline: timeAt(100_000), nonce: 'n' },
   },
   100,
 );
@@ -69,8 +87,8 @@ test.each([
 });
 
 test('a step that crashes after finishing is retried immediately, then once a minute', async () => {
-  expect((await crashed([ended('verify', 100)], 130)).answer).toEqual({ status: 'again', wait_s: 1 });
-  expect((await crashed([ended('verify', 100)], 161)).answer).toEqual({ status: 'again', wait_s: 60 });
+  expect((await crashed([stepDone('verify', 100)], 130)).answer).toEqual({ status: 'again', wait_s: 1 });
+  expect((await crashed([stepDone('verify', 100)], 161)).answer).toEqual({ status: 'again', wait_s: 60 });
 });
 
 test.each([

@@ -8,10 +8,19 @@ import { findExcessLossAtCall } from '../../../../core/steps/promote-database/lo
 import { findArmedObjection } from '../../../../lambdas/engine/runner/armed-approval.ts';
 import { pageIfArmedPromoteWaits } from '../../../../lambdas/features/armed/page.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { approvedOperation, config, fold, HOME, ID, later, STANDBY, vote } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { type Answer, fails, fakeAws, inputsOf } from '../../aws.ts';
-import { API, withApi } from '../../entrances-fixture.ts';
+import {
+  approvedOperation,
+  buildTestConfig,
+  castVote,
+  foldEvents,
+  HOME,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { type FakeAwsAnswer, fakeAws, listInputs, serverError } from '../../aws.ts';
+import { API, withApiEntrance } from '../../entrances-fixture.ts';
 import {
   APP,
   APPROVED,
@@ -25,23 +34,23 @@ import {
   useLostHome,
   type World,
 } from '../../features/armed/fixture.ts';
-import { net } from '../../web.ts';
+import { fakeNetwork } from '../../web.ts';
 
 useLostHome();
 
-const VOTES = [vote('bo', 'approve', 20, PLANNED.plan), vote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan)];
+const VOTES = [castVote('bo', 'approve', 20, PLANNED.plan), castVote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan)];
 
 describe('automatic approvals', () => {
   const object = (events: readonly Timed[] = [], wasHomeJustChecked?: boolean) => {
     fakeAws();
-    const operation = fold([...APPROVED, ...events], VOTES);
+    const operation = foldEvents([...APPROVED, ...events], VOTES);
     return finish(findArmedObjection({ now_ms: 0, configuredApp: APP, operation }, wasHomeJustChecked));
   };
-  const HOME_IS_BACK = { why: naming(HOME), isHomeBack: true };
+  const HOME_IS_BACK = { why: textContaining(HOME), isHomeBack: true };
   const ANSWERED = event('home-observed', { verdict: 'impaired', says: '' }, 80);
   const ASKED = event(
     'approval-asked',
-    { round: 2, planHash: fold(APPROVED).planHash, deadline: later(900), why: '', nonce: 'n' },
+    { round: 2, planHash: foldEvents(APPROVED).planHash, deadline: timeAt(900), why: '', nonce: 'n' },
     80,
   );
 
@@ -51,8 +60,12 @@ describe('automatic approvals', () => {
 
   test.each<[string, Timed, object]>([
     ['home has answered once', ANSWERED, HOME_IS_BACK],
-    ['people were asked', ASKED, { why: naming('people were asked') }],
-    ['a person has locked the application', event('application-locked', { reason: '' }, 80), { why: naming('locked') }],
+    ['people were asked', ASKED, { why: textContaining('people were asked') }],
+    [
+      'a person has locked the application',
+      event('application-locked', { reason: '' }, 80),
+      { why: textContaining('locked') },
+    ],
   ])('an automatic approval lapses permanently if %s', async (_, one, objection) => {
     expect([await object([one]), await object([one], true)]).toEqual([objection, objection]);
   });
@@ -61,19 +74,23 @@ describe('automatic approvals', () => {
     'a further name that leads home objects only while it answers there: %o',
     async (change) => {
       fakeAws();
-      const { ask, resolve } = net;
-      const context = { now_ms: 0, configuredApp: withApi(APP, change), operation: fold(APPROVED, VOTES) };
-      net.resolve = (resolver, name, type) =>
+      const { ask, resolve } = fakeNetwork;
+      const context = {
+        now_ms: 0,
+        configuredApp: withApiEntrance(APP, change),
+        operation: foldEvents(APPROVED, VOTES),
+      };
+      fakeNetwork.resolve = (resolver, name, type) =>
         name === API || name.includes(HOME) ? [HOME_IP] : resolve(resolver, name, type);
       expect(await finish(findArmedObjection(context))).toBeUndefined();
-      net.ask = (sent) => (sent.servername === API ? { status: 404 } : ask(sent));
+      fakeNetwork.ask = (sent) => (sent.servername === API ? { status: 404 } : ask(sent));
       expect(await finish(findArmedObjection(context))).toEqual({ ...HOME_IS_BACK, homeAnswer: expect.anything() });
     },
   );
 
   test('an automatic approval lapses if the home region answers a fresh health probe', async () => {
-    net.ask = () => ({ status: 503 });
-    expect([await object([], true), net.sent]).toEqual([undefined, []]);
+    fakeNetwork.ask = () => ({ status: 503 });
+    expect([await object([], true), fakeNetwork.sent]).toEqual([undefined, []]);
     expect(await object()).toEqual({ ...HOME_IS_BACK, homeAnswer: expect.anything() });
   });
 
@@ -85,18 +102,18 @@ describe('automatic approvals', () => {
   ])(
     'an automatic approval lapses unless every DNS resolver points to the standby: %s',
     async (_, resolvers, answer) => {
-      const { resolve } = net;
-      net.resolve = (resolver, name, type) =>
+      const { resolve } = fakeNetwork;
+      fakeNetwork.resolve = (resolver, name, type) =>
         resolvers.includes(resolver) && name === APP.traffic.record ? answer : resolve(resolver, name, type);
-      expect(await object()).toEqual({ why: naming('resolvers', STANDBY) });
+      expect(await object()).toEqual({ why: textContaining('resolvers', STANDBY) });
     },
   );
 
   const LOST_AGAIN = event('home-observed', { verdict: 'lost', says: '' }, 800);
   function foldFailing(events: readonly Timed[]): Operation {
     const error = event('step-looked', { step: 'promote-database', says: '', isChangeFailing: true }, 78);
-    const noReturn = { how: 'called', act: FAILOVER, at: later(75) } as const;
-    return { ...fold([...APPROVED, error, ...events], VOTES), noReturn, standingNoReturns: [noReturn] };
+    const noReturn = { how: 'called', act: FAILOVER, at: timeAt(75) } as const;
+    return { ...foldEvents([...APPROVED, error, ...events], VOTES), noReturn, standingNoReturns: [noReturn] };
   }
   const RETURNED = foldFailing([ANSWERED, LOST_AGAIN]);
 
@@ -104,22 +121,22 @@ describe('automatic approvals', () => {
     ['is lost again for a minute', RETURNED, 860, true],
     ['is lost again for less', RETURNED, 859, false],
     ['still answers', foldFailing([ANSWERED]), 860, false],
-    ['answered before any call', fold([...APPROVED, ANSWERED, LOST_AGAIN], VOTES), 860, false],
+    ['answered before any call', foldEvents([...APPROVED, ANSWERED, LOST_AGAIN], VOTES), 860, false],
     ['has other data stores', { ...RETURNED, facts: { ...RETURNED.facts, data: [{} as never] } }, 860, false],
   ])('whether the approval outlasts the return of a home that %s', async (_, operation, at_s, isValid) => {
     fakeAws();
     const objection = await finish(
-      findArmedObjection({ configuredApp: APP, operation, now_ms: Date.parse(later(at_s)) }),
+      findArmedObjection({ configuredApp: APP, operation, now_ms: Date.parse(timeAt(at_s)) }),
     );
     expect(objection).toEqual(isValid ? undefined : HOME_IS_BACK);
   });
 
   test.each([
     [known({ lag_ms: 0, age_s: 410 }), undefined],
-    [known({ lag_ms: 0, age_s: 10 }), naming('still works')],
-    [unknown('no data point'), naming('may be lost')],
+    [known({ lag_ms: 0, age_s: 10 }), textContaining('still works')],
+    [unknown('no data point'), textContaining('may be lost')],
   ])('after a return, the database must have replicated until home was lost again, and no longer: %#', (lag, why) => {
-    expect(findExcessLossAtCall(RETURNED, lag, later(1200))).toEqual(why);
+    expect(findExcessLossAtCall(RETURNED, lag, timeAt(1200))).toEqual(why);
   });
 
   test.each([
@@ -138,7 +155,7 @@ describe('automatic approvals', () => {
       step: undefined,
       reason: 'no',
     } as const;
-    expect(evaluateVote(ballot, request, later(90))).toMatchObject(expected);
+    expect(evaluateVote(ballot, request, timeAt(90))).toMatchObject(expected);
   });
 
   test('a human approval does not lapse when the home region answers', async () => {
@@ -156,46 +173,46 @@ describe('automatic approvals', () => {
 
 describe('paging for a paused automatic failover', () => {
   const paused = (step: 'verify' | 'scale-out', at_s: number) =>
-    event('step-paused', { step, why: 'it takes too long', deadline: later(900), nonce: 'n' }, at_s);
+    event('step-paused', { step, why: 'it takes too long', deadline: timeAt(900), nonce: 'n' }, at_s);
   function createPausedWorld(of = CONFIG, pauses = [paused('scale-out', 80)]): World {
     const world = createWorld(200, [...APPROVED, ...pauses], of);
-    world.put(world.ledger.vote(ID), ...VOTES);
+    world.put(world.ledger.vote(OPERATION_ID), ...VOTES);
     return world;
   }
   /** Returns the topic and the incident of each page. */
-  async function page(world: World, Publish: Answer = {}) {
+  async function page(world: World, Publish: FakeAwsAnswer = {}) {
     const calls = fakeAws({ Publish });
-    await pageIfArmedPromoteWaits(world, ['promote-shop-20261120-2314-0000', ID]);
-    return inputsOf(calls, 'Publish').map(({ TopicArn, Message }) => [
+    await pageIfArmedPromoteWaits(world, ['promote-shop-20261120-2314-0000', OPERATION_ID]);
+    return listInputs(calls, 'Publish').map(({ TopicArn, Message }) => [
       TopicArn,
       JSON.parse(JSON.parse(String(Message)).https).AlarmName,
     ]);
   }
-  const incident = (nth: number) => [[CONFIG.paging?.topicArn, `${ID}-waits-${nth}`]];
+  const incident = (nth: number) => [[CONFIG.paging?.topicArn, `${OPERATION_ID}-waits-${nth}`]];
 
   test('a paused automatic failover pages once, and again only for a later, separate pause', async () => {
     const world = createPausedWorld();
-    world.put(world.ledger.view(ID), event('message-posted', { channel: 'C', ts: '1' }, 7));
+    world.put(world.ledger.view(OPERATION_ID), event('message-posted', { channel: 'C', ts: '1' }, 7));
     expect([await page(world), await page(world)]).toEqual([incident(1), []]);
-    world.put(world.ledger.op(ID), paused('verify', 90));
+    world.put(world.ledger.op(OPERATION_ID), paused('verify', 90));
     expect(await page(world)).toEqual([]);
-    world.put(world.ledger.op(ID), paused('scale-out', 150));
+    world.put(world.ledger.op(OPERATION_ID), paused('scale-out', 150));
     expect([await page(world), await page(world)]).toEqual([incident(2), []]);
   });
 
   test('two simultaneously paused steps cause only one page', async () => {
     const world = createPausedWorld(CONFIG, [paused('scale-out', 80), paused('verify', 80)]);
     expect(await page(world)).toEqual(incident(1));
-    world.put(world.ledger.op(ID), paused('verify', 150));
+    world.put(world.ledger.op(OPERATION_ID), paused('verify', 150));
     expect(await page(world)).toEqual([]);
   });
 
   test('a page about a paused failover is retried after SNS fails', async () => {
     const world = createPausedWorld();
-    expect([await page(world, fails()), await page(world)]).toEqual([incident(1), incident(1)]);
+    expect([await page(world, serverError()), await page(world)]).toEqual([incident(1), incident(1)]);
   });
 
-  const DISARMED = config();
+  const DISARMED = buildTestConfig();
   test('a pause page requires a paused step, a paging topic and `armed`', async () => {
     const { paging: _, ...withoutTopic } = CONFIG;
     expect(await page(createPausedWorld(CONFIG, []))).toEqual([]);

@@ -9,8 +9,8 @@ import {
   withdrawRefusedCall,
 } from '../../../../lambdas/engine/runner/no-return.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
-import { DETACH, END } from '../../../core/acts.ts';
-import { HOME, ID, STANDBY } from '../../../core/fixture.ts';
+import { DETACH, END_OPERATION } from '../../../core/acts.ts';
+import { HOME, OPERATION_ID, STANDBY } from '../../../core/fixture.ts';
 import { accepted, by, CALL, overNow, STEP, world } from './races-world.ts';
 
 const WRITER: Act = { kind: 'writer-seen', region: STANDBY };
@@ -22,8 +22,14 @@ const TRIED = by({ act: CALL, noReturn: true }, 'step-acting');
 /** `order` is in the stream `abort#`. `added` returns what has joined it since. */
 async function prepare(order: readonly NewEvent[], events: readonly NewEvent[] = []) {
   const { of, ledger, aborts, told } = world(undefined, events);
-  for (const event of order) ledger.put(ledger.abort(ID), event);
-  return { of, ledger, told, operation: await requireOperation(of, ID), added: () => aborts().slice(order.length) };
+  for (const event of order) ledger.put(ledger.abort(OPERATION_ID), event);
+  return {
+    of,
+    ledger,
+    told,
+    operation: await requireOperation(of, OPERATION_ID),
+    added: () => aborts().slice(order.length),
+  };
 }
 
 test.each([
@@ -43,7 +49,7 @@ test.each([
   'tryPassNoReturn decides whether to pass and record the point of no return for %s',
   async (_, cause, order, isFirstTry, isPassed, places) => {
     const { of, operation, added } = await prepare(order);
-    const act = { called: CALL, seen: WRITER, ended: END }[cause];
+    const act = { called: CALL, seen: WRITER, ended: END_OPERATION }[cause];
     const result = await tryPassNoReturn(of, operation, STEP, act, cause, isFirstTry ? { isFirstTry } : undefined);
     expect([result, added().length]).toEqual([isPassed, places]);
   },
@@ -72,7 +78,7 @@ test.each([
   const { of, operation, added, told } = await prepare(order, [TRIED]);
   await withdrawIneffectiveCall(of, operation, STEP, CALL, 'no effect');
   expect([added(), told()]).toEqual([expected, ['step-noted', 'step-refused']]);
-  expect((await requireOperation(of, ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
+  expect((await requireOperation(of, OPERATION_ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
 });
 
 describe('a database writer moved outside Muster', () => {
@@ -91,7 +97,7 @@ describe('a database writer moved outside Muster', () => {
   });
   test('an externally moved writer does not pass the point of no return after a concurrent abort', async () => {
     const { of, ledger, operation } = await prepare([], observe(STANDBY));
-    ledger.put(ledger.abort(ID), accepted);
+    ledger.put(ledger.abort(OPERATION_ID), accepted);
     expect(await tryRecordObservedWriterMove(of, operation, STEP)).toBe(false);
   });
 });
@@ -101,5 +107,5 @@ test.each([
   ['with AWS’s yes', [by({ act: DETACH }, 'step-acting'), TRIED, by({ act: CALL }, 'step-accepted')], true],
 ])('a call counts as accepted only if the ledger records AWS’s acceptance: %s', async (_, events, expected) => {
   const { of, operation } = await prepare([], events);
-  expect(await wasAnyCallAccepted(of, operation, STEP, [END, CALL])).toBe(expected);
+  expect(await wasAnyCallAccepted(of, operation, STEP, [END_OPERATION, CALL])).toBe(expected);
 });

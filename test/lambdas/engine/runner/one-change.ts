@@ -3,10 +3,10 @@ import type { StepDependencies } from '../../../../lambdas/engine/runner/depende
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Decision, Step, StepChange } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { ID, planned, timed } from '../../../core/fixture.ts';
-import { remembered } from '../../steps/fixture.ts';
+import { buildPlanAndFacts, eventAt, OPERATION_ID } from '../../../core/fixture.ts';
+import { listActingEvents } from '../../steps/fixture.ts';
 
-export const from = planned();
+export const from = buildPlanAndFacts();
 const CHANGE: StepChange<string> = { action: 'x', act: FAILOVER, noReturn: true };
 export const performed: string[] = [];
 export function clearPerformed(): void {
@@ -35,10 +35,10 @@ export function step(
 export const changes: Decision<string> = { do: 'change', changes: [CHANGE] };
 export const failing = (name: string, httpStatusCode: number, attempts: number): Error =>
   Object.assign(new Error('no'), { name, $metadata: { httpStatusCode, attempts } });
-export const began = timed(
+export const began = eventAt(
   { type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: 'us-west-2' } },
   100,
 );
-export const tried = [began, ...remembered('scale-out', changes, 101)];
+export const tried = [began, ...listActingEvents('scale-out', changes, 101)];
 export const run = (of: Step<null, string>, world: StepDependencies) =>
-  runStep(of, { operation: ID, step: 'scale-out' }, world);
+  runStep(of, { operation: OPERATION_ID, step: 'scale-out' }, world);

@@ -6,14 +6,14 @@ import { promoteDatabase } from '../../../../core/steps/promote-database/definit
 import { performChanges } from '../../../../lambdas/engine/runner/perform.ts';
 import type { RefusalHandling, Step, StepChange, StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { ASK_RESULT, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
-import { DETACH, FAILOVER, PUT_FLAG, resource } from '../../../core/acts.ts';
-import { ID, later, STANDBY, shop } from '../../../core/fixture.ts';
-import { fails, no, silence } from '../../aws.ts';
+import { DETACH, FAILOVER, PUT_FLAG, parseResource } from '../../../core/acts.ts';
+import { getShop, OPERATION_ID, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { clientError, serverError, timeoutError } from '../../aws.ts';
 import { accepted, by, ended, from, STEP, world } from './races-world.ts';
 
 type Change = StepChange<string>;
 type World = ReturnType<typeof world>;
-const APP = shop();
+const APP = getShop();
 const MOVE: Change = { action: 'move', act: FAILOVER, noReturn: true };
 const DELETE: Change = { action: 'delete', act: DETACH, destroysResource: true };
 const SWITCH: Change = { action: 'switch', act: PUT_FLAG, closesAbort: true };
@@ -33,7 +33,7 @@ interface Setting {
 /** Makes the changes in an approved operation, at second 120. */
 async function perform(changes: readonly Change[], { before, meanwhile, errors, step, adjust }: Setting = {}) {
   const { of, ledger, told, aborts } = world(undefined, before);
-  const operation = await requireOperation(of, ID);
+  const operation = await requireOperation(of, OPERATION_ID);
   const state = operation.steps.get(STEP);
   const context = { ...of, app: APP, configuredApp: APP, operation, state, now_ms: of.getNow_ms(), elapsed_s: 0 };
   const observed = { ...context, token: undefined };
@@ -64,15 +64,15 @@ async function perform(changes: readonly Change[], { before, meanwhile, errors, 
     },
   );
   const types = told().slice(known);
-  const events: readonly LedgerEvent[] = (await ledger.read(ledger.op(ID))).map(({ event }) => event);
+  const events: readonly LedgerEvent[] = (await ledger.read(ledger.op(OPERATION_ID))).map(({ event }) => event);
   const written = events.slice(events.length - types.length).map(({ data }) => data);
   return { result, calls, pauses, types, written, aborts: aborts() };
 }
 
 const forgeVote = (ledger: World['ledger']): void => {
-  const votes = ledger.streams.get(ledger.vote(ID)) ?? [];
+  const votes = ledger.streams.get(ledger.vote(OPERATION_ID)) ?? [];
   ledger.streams.set(
-    ledger.vote(ID),
+    ledger.vote(OPERATION_ID),
     votes.map((record) => ({ ...record, mac: 'of another key' })),
   );
 };
@@ -87,7 +87,7 @@ describe('an irreversible call', () => {
     ['a move beside another change', [SET, MOVE]],
     ['a deletion beside another change', [SET, DELETE]],
   ] as const;
-  const anHourLater = () => ({ now_ms: Date.parse(later(3600)) });
+  const anHourLater = () => ({ now_ms: Date.parse(timeAt(3600)) });
 
   test.each(DESTRUCTIVE)('an irreversible call needs a recent approval: %s', async (_, changes) => {
     const { calls, types, aborts } = await perform(changes, { adjust: anHourLater });
@@ -105,7 +105,8 @@ describe('an irreversible call', () => {
     ['another call', DETACH, ['move']],
   ])('an irreversible call is skipped only if it was already made: AWS accepted %s', async (_, act, expected) => {
     const meanwhile = (ledger: World['ledger']) => {
-      for (const type of ['step-acting', 'step-accepted'] as const) ledger.put(ledger.op(ID), by({ act }, type));
+      for (const type of ['step-acting', 'step-accepted'] as const)
+        ledger.put(ledger.op(OPERATION_ID), by({ act }, type));
     };
     const { calls, result } = await perform([MOVE], { meanwhile });
     expect([calls, result.status]).toEqual([expected, 'again']);
@@ -123,7 +124,7 @@ describe('ledger records of changes', () => {
     expect(outcome).toMatchObject({ calls: [change.action], types, aborts, result: { status: 'again', wait_s: 1 } });
   });
   test('the ledger records a change’s previous state and whether it is irreversible', async () => {
-    const change = { resource: resource('ecs web'), region: STANDBY, before: 'old', after: 'new' };
+    const change = { resource: parseResource('ecs web'), region: STANDBY, before: 'old', after: 'new' };
     expect((await perform([SET, { ...MOVE, change }])).written).toStrictEqual([
       { step: STEP, act: PUT_FLAG },
       { step: STEP, act: FAILOVER, change, noReturn: true },
@@ -137,7 +138,7 @@ describe('ledger records of changes', () => {
   ])(
     'a repeated change is recorded again only if it is reversible and follows a Retry: %#',
     async (change, resumed_s, types) => {
-      const adjust = ({ state }: StepContext) => ({ state: state && { ...state, resumedAt: later(resumed_s) } });
+      const adjust = ({ state }: StepContext) => ({ state: state && { ...state, resumedAt: timeAt(resumed_s) } });
       expect(await perform([change], { before: [acting(change)], adjust })).toMatchObject({
         calls: [change.action],
         types,
@@ -149,7 +150,8 @@ describe('ledger records of changes', () => {
     ['a retry records no third', [acting(MOVE)], 2],
   ])('with two points of no return already recorded for a call, %s', async (_, before, places) => {
     const place = by({ act: FAILOVER, how: 'called' }, 'no-return');
-    const meanwhile = (ledger: World['ledger']) => [place, place].map((event) => ledger.put(ledger.abort(ID), event));
+    const meanwhile = (ledger: World['ledger']) =>
+      [place, place].map((event) => ledger.put(ledger.abort(OPERATION_ID), event));
     expect((await perform([MOVE], { before, meanwhile })).aborts).toHaveLength(places);
   });
   test('a change is recorded although a different change is already in the ledger', async () => {
@@ -161,7 +163,7 @@ describe('ledger records of changes', () => {
   ] as const)(
     'a change records whether users were served, unless the home region is lost: %s',
     async (verdict, wereUsersServed) => {
-      const users = [{ at: later(100), canWrite: 'all', regions: [], routedTo: [], writer: null }] as const;
+      const users = [{ at: timeAt(100), canWrite: 'all', regions: [], routedTo: [], writer: null }] as const;
       const adjust = changeOperation(({ facts }) => ({ users, facts: { ...facts, verdict } }));
       const { written } = await perform([SET], { adjust, step: { checkUsersServed: async () => false } });
       expect(written).toEqual([{ step: STEP, act: PUT_FLAG, wereUsersServed }]);
@@ -170,7 +172,7 @@ describe('ledger records of changes', () => {
 });
 
 describe('changes after an abort', () => {
-  const abort = (ledger: World['ledger']) => ledger.put(ledger.abort(ID), accepted);
+  const abort = (ledger: World['ledger']) => ledger.put(ledger.abort(OPERATION_ID), accepted);
 
   test.each([MOVE, SET])('after an abort, the change $action is skipped and recorded as not called', async (change) => {
     const { result, calls, types, written } = await perform([change], { meanwhile: abort });
@@ -185,11 +187,13 @@ describe('changes after an abort', () => {
     [SET, DELETE, ['step-acting', 'step-refused']],
     [SWITCH, SWITCH, ['step-acting', 'step-refused']],
   ])('an abort keeps the record of a change that another invocation may have made: %#', async (own, other, types) => {
-    const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(ID), acting(other)), abort(ledger)];
+    const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(OPERATION_ID), acting(other)), abort(ledger)];
     expect(await perform([own], { meanwhile })).toMatchObject({ calls: [], types });
   });
   test('no change is made after the operation has ended', async () => {
-    const { result, calls } = await perform([SET], { meanwhile: (ledger) => ledger.put(ledger.op(ID), ended) });
+    const { result, calls } = await perform([SET], {
+      meanwhile: (ledger) => ledger.put(ledger.op(OPERATION_ID), ended),
+    });
     expect([result.status, calls]).toEqual(['stop', []]);
   });
 });
@@ -203,13 +207,17 @@ describe('changes during an automatic failover', () => {
     }));
 
   test('an automatic failover does not switch traffic once the home region answers', async () => {
-    const { result, calls, written } = await perform([SET, SWITCH], { adjust: armed({}, later(110)) });
+    const { result, calls, written } = await perform([SET, SWITCH], { adjust: armed({}, timeAt(110)) });
     expect([result.status, calls, written]).toMatchObject(['stop', [], [{ outcome: 'failed' }]]);
   });
   test.each([
     ['home is still silent', SWITCH, armed({})],
-    ['the change moves no user', SET, armed({}, later(110))],
-    ['the writer has moved', SWITCH, armed({ noReturn: { how: 'called', act: FAILOVER, at: later(90) } }, later(110))],
+    ['the change moves no user', SET, armed({}, timeAt(110))],
+    [
+      'the writer has moved',
+      SWITCH,
+      armed({ noReturn: { how: 'called', act: FAILOVER, at: timeAt(90) } }, timeAt(110)),
+    ],
   ])('an automatic failover makes its change if %s', async (_, change, adjust) => {
     expect((await perform([change], { adjust })).calls).toEqual([change.action]);
   });
@@ -219,27 +227,30 @@ describe('a call that fails', () => {
   const PLACE = ['no-return'];
   const WITHDRAWN = ['no-return', 'no-return-withdrawn'];
   const REFUSED = [acting(MOVE), by({ note: { kind: 'deletion-waits' }, refused: FAILOVER }, 'step-noted')];
-  const refuse = (handling: RefusalHandling | undefined, before: readonly NewEvent[] = [], error = no('Denied')) =>
-    perform([MOVE], { before, errors: { move: error }, step: { handleRefusal: () => handling } });
+  const refuse = (
+    handling: RefusalHandling | undefined,
+    before: readonly NewEvent[] = [],
+    error = clientError('Denied'),
+  ) => perform([MOVE], { before, errors: { move: error }, step: { handleRefusal: () => handling } });
 
   test.each([
-    ['no answer', silence()],
-    ['a failure of AWS', fails()],
-    ['throttling', no('Throttling')],
-    ['a refusal that the SDK has retried', no('Denied', 2)],
+    ['no answer', timeoutError()],
+    ['a failure of AWS', serverError()],
+    ['throttling', clientError('Throttling')],
+    ['a refusal that the SDK has retried', clientError('Denied', 2)],
   ])('a call that fails with %s is assumed to have possibly taken effect', async (_, error) => {
     expect(await refuse(undefined, [], error)).toMatchObject({ types: ['step-acting'], aborts: PLACE, pauses: [] });
   });
   test.each([
-    ['an error after a refusal', REFUSED, fails()],
-    ['a refusal after an error', [acting(MOVE)], no('InvalidDBClusterStateFault')],
+    ['an error after a refusal', REFUSED, serverError()],
+    ['a refusal after an error', [acting(MOVE)], clientError('InvalidDBClusterStateFault')],
   ])('%s is recorded as a failing call at once', async (_, before, error) => {
     const { written, aborts } = await refuse({ do: 'retry', note: { kind: 'deletion-waits' } }, before, error);
     expect([written[0], aborts]).toMatchObject([{ isChangeFailing: true }, PLACE]);
   });
   test('a long-running step backs off after a failed call but not after a successful one', async () => {
     const adjust = () => ({ elapsed_s: 600 });
-    expect((await perform([SET, MOVE], { adjust, errors: { set: silence() } })).result.wait_s).toBeGreaterThan(1);
+    expect((await perform([SET, MOVE], { adjust, errors: { set: timeoutError() } })).result.wait_s).toBeGreaterThan(1);
     expect((await perform([SET, MOVE], { adjust })).result.wait_s).toBe(1);
   });
   test('a permanent AWS error pauses the step and allows an abort again', async () => {
@@ -254,7 +265,10 @@ describe('a call that fails', () => {
     [[], WITHDRAWN],
     [[acting(MOVE)], PLACE],
   ])('a busy error from AWS allows an abort again only on the first attempt: %#', async (before, aborts) => {
-    expect(await refuse(undefined, before, no('InvalidDBClusterStateFault'))).toMatchObject({ aborts, pauses: [] });
+    expect(await refuse(undefined, before, clientError('InvalidDBClusterStateFault'))).toMatchObject({
+      aborts,
+      pauses: [],
+    });
   });
   test.each([
     [true, ['step-refused'], WITHDRAWN],
@@ -263,7 +277,11 @@ describe('a call that fails', () => {
     'a rejected retry allows an abort only if the step is sure it had no effect: %s',
     async (surelyHadNoEffect, types, aborts) => {
       const pause = { why: 'the step knows why', options: { canSkip: true } } as const;
-      const outcome = await refuse({ do: 'pause', ...pause, surelyHadNoEffect }, REFUSED, no('UpdateInProgress'));
+      const outcome = await refuse(
+        { do: 'pause', ...pause, surelyHadNoEffect },
+        REFUSED,
+        clientError('UpdateInProgress'),
+      );
       expect(outcome).toMatchObject({ types, aborts, pauses: [pause] });
     },
   );

@@ -7,13 +7,22 @@ import type { PollDependencies } from '../../../../lambdas/engine/runner/depende
 import { pollStep } from '../../../../lambdas/engine/runner/poll.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
-import { chain, config, ID, opening, planned, START, timed, vote } from '../../../core/fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  chainEvents,
+  eventAt,
+  listRequestEvents,
+  OPERATION_ID,
+  START_TIME,
+} from '../../../core/fixture.ts';
 
-type Timed = ReturnType<typeof timed>;
+type Timed = ReturnType<typeof eventAt>;
 const SET = { action: 'x', act: PUT_FLAG } as const;
-const from = planned();
+const from = buildPlanAndFacts();
 const START_S = 100;
-const yes: Timed = timed(
+const yes: Timed = eventAt(
   {
     type: 'approval-decided',
     by: 'muster',
@@ -28,13 +37,13 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
   let reads = 0;
   const looks: number[] = [];
   const streams = new Map<string, Timed[]>([
-    [`op#us-west-2#${ID}`, [...opening(from.plan, from.facts), yes]],
-    [`vote#us-west-2#${ID}`, [vote('bo', 'approve', 59, from.plan)]],
+    [`op#us-west-2#${OPERATION_ID}`, [...listRequestEvents(from.plan, from.facts), yes]],
+    [`vote#us-west-2#${OPERATION_ID}`, [castVote('bo', 'approve', 59, from.plan)]],
   ]);
   const put = (stream: string, event: NewEvent): void => {
-    streams.set(stream, [...(streams.get(stream) ?? []), timed(event, second)]);
+    streams.set(stream, [...(streams.get(stream) ?? []), eventAt(event, second)]);
   };
-  const read = async (stream: LedgerRecord['event']['stream']) => chain(stream, streams.get(stream) ?? []);
+  const read = async (stream: LedgerRecord['event']['stream']) => chainEvents(stream, streams.get(stream) ?? []);
   const ledger: Ledger = {
     ...createStreamNames('us-west-2'),
     read,
@@ -53,9 +62,9 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
     },
   };
   const world = {
-    config: config(),
+    config: buildTestConfig(),
     ledger,
-    getNow_ms: () => Date.parse(START) + second * 1000,
+    getNow_ms: () => Date.parse(START_TIME) + second * 1000,
     sleep: async (delay_ms: number) => {
       const before = second;
       second += delay_ms / 1000;
@@ -80,7 +89,7 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
     perform: () => Promise.resolve(),
     ...more,
   });
-  const run = (of: Step<null, string>) => pollStep(of, { operation: ID, step: 'scale-out' }, world);
+  const run = (of: Step<null, string>) => pollStep(of, { operation: OPERATION_ID, step: 'scale-out' }, world);
   return { run, step, looks, sleep: world.sleep, reads: () => reads, second: () => second };
 }
 
@@ -105,7 +114,7 @@ test.each([
   const looked = { type: 'step-looked', by: 'step:fence', data: { step: 'fence', says: 'it drains' } } as const;
   const seconds = Array.from({ length: 300 }, (_, nth) => START_S + 1 + 2 * nth);
   const { run, step, second, sleep } = invocation(
-    Object.fromEntries(seconds.map((at) => [at, (put) => put(`op#us-west-2#${ID}`, looked)])),
+    Object.fromEntries(seconds.map((at) => [at, (put) => put(`op#us-west-2#${OPERATION_ID}`, looked)])),
   );
   const observe = () => sleep(1000 * check_s).then(() => null);
   expect(await run(step(START_S + 3_000, { pollInterval_s: 5, observe }))).toMatchObject({ status: 'again' });
@@ -122,7 +131,7 @@ test('the ledger is read every two seconds, not at each poll', async () => {
 test.each([110, 111, 112, 113])('an abort at second %i is obeyed within 3 s', async (when) => {
   const { run, step, second, looks } = invocation({
     [when]: (put) =>
-      put(`abort#us-west-2#${ID}`, {
+      put(`abort#us-west-2#${OPERATION_ID}`, {
         type: 'abort-accepted',
         by: 'bo',
         data: { identity: 'bo', slackUser: 'U0BO', click: 'c1', reason: 'home is back' },
@@ -136,7 +145,7 @@ test.each([110, 111, 112, 113])('an abort at second %i is obeyed within 3 s', as
 test('a polling step stops when its operation ends', async () => {
   const { run, step, second } = invocation({
     [110]: (put) =>
-      put(`op#us-west-2#${ID}`, {
+      put(`op#us-west-2#${OPERATION_ID}`, {
         type: 'operation-ended',
         by: 'step:close',
         data: { outcome: 'failed', why: 'so it went' },
@@ -171,7 +180,7 @@ test('a paused step leaves the waiting to the state machine', async () => {
 
 describe('polling with other operations running', () => {
   const counted = (inFlight: number) => (put: (stream: string, event: NewEvent) => void) =>
-    put(`op#us-west-2#${ID}`, { type: 'operations-counted', by: 'muster:reconciler', data: { inFlight } });
+    put(`op#us-west-2#${OPERATION_ID}`, { type: 'operations-counted', by: 'muster:reconciler', data: { inFlight } });
 
   test.each([
     [1, 1],
@@ -199,7 +208,7 @@ describe('polling with other operations running', () => {
     const { run, step, second } = invocation({
       [START_S + 1]: counted(128),
       [when]: (put) =>
-        put(`abort#us-west-2#${ID}`, {
+        put(`abort#us-west-2#${OPERATION_ID}`, {
           type: 'abort-accepted',
           by: 'bo',
           data: { identity: 'bo', slackUser: 'U0BO', click: 'c1', reason: 'home is back' },

@@ -1,12 +1,19 @@
 import type { EventType, LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { END, FAILOVER } from '../../../core/acts.ts';
-import { config, ID, later, opening, planned, vote } from '../../../core/fixture.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import { END_OPERATION, FAILOVER } from '../../../core/acts.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  listRequestEvents,
+  OPERATION_ID,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 
-const CONFIG = config();
-export const from = planned();
+const CONFIG = buildTestConfig();
+export const from = buildPlanAndFacts();
 export const STEP = promoteDatabase.id;
 export const CALL = FAILOVER;
 export type Point = (point: 'read' | 'append' | 'appended', ledger: MemoryLedger, record?: LedgerRecord) => void;
@@ -31,27 +38,28 @@ export const ended: NewEvent = {
 export const overNow: NewEvent = {
   type: 'no-return',
   by: 'step:close',
-  data: { step: 'close', act: END, how: 'ended' },
+  data: { step: 'close', act: END_OPERATION, how: 'ended' },
 };
 
 /** An approved operation whose step has begun; `at` comes in between, `more` was there before. */
 export function world(at: Point = () => undefined, more: readonly NewEvent[] = [], seconds = 120) {
-  const ledger: MemoryLedger = memoryLedger({
-    now: () => later(seconds),
+  const ledger: MemoryLedger = createMemoryLedger({
+    now: () => timeAt(seconds),
     at: (point, record) => at(point, ledger, record),
   });
-  for (const { event } of opening(from.plan, from.facts)) ledger.put(ledger.op(ID), event);
-  ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event);
-  for (const event of [decided, by({ region: 'us-west-2' }, 'step-started'), ...more]) ledger.put(ledger.op(ID), event);
+  for (const { event } of listRequestEvents(from.plan, from.facts)) ledger.put(ledger.op(OPERATION_ID), event);
+  ledger.put(ledger.vote(OPERATION_ID), castVote('bo', 'approve', 59, from.plan).event);
+  for (const event of [decided, by({ region: 'us-west-2' }, 'step-started'), ...more])
+    ledger.put(ledger.op(OPERATION_ID), event);
   const of = {
     config: CONFIG,
     environment: ENVIRONMENT,
     ledger,
-    getNow_ms: () => Date.parse(later(seconds)),
+    getNow_ms: () => Date.parse(timeAt(seconds)),
     createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   const types = (stream: 'op' | 'abort'): EventType[] =>
-    (ledger.streams.get(ledger[stream](ID)) ?? []).map(({ event }) => event.type);
+    (ledger.streams.get(ledger[stream](OPERATION_ID)) ?? []).map(({ event }) => event.type);
   const before = types('op').length;
   return { ledger, of, told: () => types('op').slice(before), aborts: () => types('abort') };
 }

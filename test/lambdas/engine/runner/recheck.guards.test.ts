@@ -5,11 +5,21 @@ import { requireOperation } from '../../../../lambdas/engine/runner/step-events.
 import { stopWithoutSecondApproval } from '../../../../lambdas/engine/runner/verify-votes.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
 import { ask, decide, type Timed } from '../../../core/engine/rounds-fixture.ts';
-import { approvedOperation, HOME, ID, later, opening, STANDBY, TERMS, timed, vote } from '../../../core/fixture.ts';
-import { ended } from '../../steps/fixture.ts';
-import { healthy, observed } from '../../steps/promotion.ts';
-import { ledgerWith } from './ledger-with.ts';
+import {
+  approvedOperation,
+  castVote,
+  eventAt,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  TERMS,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { stepDone } from '../../steps/fixture.ts';
+import { databaseObservedAt, PLANNED_PROMOTE } from '../../steps/promotion.ts';
 import { began, from, run, step } from './one-change.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const by = 'muster';
 const FINISHED_STEP = {
@@ -19,8 +29,8 @@ const FINISHED_STEP = {
 const FAILBACK = { ...from, plan: { ...from.plan, kind: 'failback' } } as const;
 
 const pause = (change: Partial<EventData['step-paused']> = {}): Timed =>
-  timed(
-    { type: 'step-paused', by, data: { step: 'scale-out', why: '', deadline: later(9_000), nonce: 'n', ...change } },
+  eventAt(
+    { type: 'step-paused', by, data: { step: 'scale-out', why: '', deadline: timeAt(9_000), nonce: 'n', ...change } },
     200,
   );
 
@@ -30,7 +40,7 @@ test.each<[string, readonly Timed[], string, typeof TERMS?]>([
   ['stays paused at the gate', [pause({ isGate: true })], 'paused'],
   [
     'stays paused if the writer is back',
-    [ended('promote-database', 150), pause(), observed(HOME, 'settled', 250)],
+    [stepDone('promote-database', 150), pause(), databaseObservedAt(HOME, 'settled', 250)],
     'paused',
   ],
   [
@@ -40,21 +50,21 @@ test.each<[string, readonly Timed[], string, typeof TERMS?]>([
     { ...TERMS, rule: { ...TERMS.rule, people: 1 } },
   ],
 ])('a paused step whose work is done %s', async (_, events, status, terms = TERMS) => {
-  const { plan, facts } = healthy;
-  const { world } = ledgerWith(
+  const { plan, facts } = PLANNED_PROMOTE;
+  const { world } = setUpLedger(
     [began, ...events],
     300,
-    [vote('bo', 'approve', 59, plan)],
-    opening(plan, facts, 'ana', terms),
+    [castVote('bo', 'approve', 59, plan)],
+    listRequestEvents(plan, facts, 'ana', terms),
   );
 
   await run(FINISHED_STEP, world);
-  expect((await requireOperation(world, ID)).steps.get('scale-out')?.status).toBe(status);
+  expect((await requireOperation(world, OPERATION_ID)).steps.get('scale-out')?.status).toBe(status);
 });
 
 test('a step that does not poll resumes before it ends, so that all its checks run', async () => {
-  const check = timed({ type: 'reconciler-ran', by, data: { observedAt: later(300) } }, 300);
-  const { world, outcome } = ledgerWith([began, pause({ endsWith: 'observation' }), check], 300);
+  const check = eventAt({ type: 'reconciler-ran', by, data: { observedAt: timeAt(300) } }, 300);
+  const { world, outcome } = setUpLedger([began, pause({ endsWith: 'observation' }), check], 300);
   const { pollsWhilePaused: _, ...notPolling } = FINISHED_STEP;
 
   await run(notPolling, world);
@@ -63,17 +73,17 @@ test('a step that does not poll resumes before it ends, so that all its checks r
 
 test.each([
   [[], 1],
-  [[timed({ type: 'application-locked', by: 'bo', data: { reason: 'by hand' } }, 250)], 0],
+  [[eventAt({ type: 'application-locked', by: 'bo', data: { reason: 'by hand' } }, 250)], 0],
 ])('a person’s lock keeps a paused step from going on with its wave (%#)', async (locks, count) => {
   const group = {
     members: [
       { application: 'blog', wave: 1 },
-      { application: 'shop', operation: ID, wave: 2 },
+      { application: 'shop', operation: OPERATION_ID, wave: 2 },
     ],
   };
-  const request = opening(from.plan, from.facts);
+  const request = listRequestEvents(from.plan, from.facts);
   for (const { event } of request) if (event.type === 'operation-requested') Object.assign(event.data, { group });
-  const { world } = ledgerWith([began, pause({ endsWith: 'function' }), ...locks], 300, undefined, request);
+  const { world } = setUpLedger([began, pause({ endsWith: 'function' }), ...locks], 300, undefined, request);
   const awaitEarlierWaves = vi.fn(async () => undefined);
 
   await run({ ...FINISHED_STEP, awaitEarlierWaves }, world);
@@ -81,14 +91,16 @@ test.each([
 });
 
 test('a step closes Abort before it relies on a writer that another tool has moved', async () => {
-  const { world, aborts } = ledgerWith([began, observed(STANDBY, 'settled', 250)], 300);
+  const { world, aborts } = setUpLedger([began, databaseObservedAt(STANDBY, 'settled', 250)], 300);
   await run(FINISHED_STEP, world);
   expect(aborts()).toEqual(['no-return']);
 });
 
 test('a step makes no second change if it was paused during the first', async () => {
-  const { world } = ledgerWith([began], 300);
-  const perform = vi.fn(async () => void (await world.ledger.append(world.ledger.op(ID), () => pause().event)));
+  const { world } = setUpLedger([began], 300);
+  const perform = vi.fn(
+    async () => void (await world.ledger.append(world.ledger.op(OPERATION_ID), () => pause().event)),
+  );
 
   await run({ ...step({ do: 'change', changes: [{ action: 'x', act: PUT_FLAG }] }, undefined), perform }, world);
   expect(perform).toHaveBeenCalledOnce();
@@ -97,7 +109,7 @@ test('a step makes no second change if it was paused during the first', async ()
 test('a failback that still rebuilds home resumes only with a person', () => {
   const failback = approvedOperation([pause({ endsWith: 'function' })], FAILBACK);
   const outlooks = [...failback.steps.values()].map((state) =>
-    getPauseOutlook(failback, state, Date.parse(later(300))),
+    getPauseOutlook(failback, state, Date.parse(timeAt(300))),
   );
   expect(outlooks).toEqual([{ objection: 'needs-person' }]);
 });
@@ -106,7 +118,7 @@ test.each([
   ['approved', undefined],
   ['not-needed', 'stop'],
 ] as const)('a failback’s second round counts only if people have approved it: %s', async (outcome, status) => {
-  const question = timed({ ...ask(2, 200).event, by: 'step:preflight' }, 200);
+  const question = eventAt({ ...ask(2, 200).event, by: 'step:preflight' }, 200);
   const failback = approvedOperation([question, decide(2, outcome, 250)], FAILBACK);
-  expect((await stopWithoutSecondApproval(ledgerWith([], 300).world, failback))?.status).toBe(status);
+  expect((await stopWithoutSecondApproval(setUpLedger([], 300).world, failback))?.status).toBe(status);
 });

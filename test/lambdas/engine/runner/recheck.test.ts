@@ -6,38 +6,47 @@ import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
-import { HOME, ID, later, opening, planned, STANDBY, timed, vote } from '../../../core/fixture.ts';
-import { ledgerWith } from './ledger-with.ts';
+import {
+  buildPlanAndFacts,
+  castVote,
+  eventAt,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const by = 'muster';
 const step = 'scale-out';
 const pause = (more: Partial<EventData['step-paused']>, at_s = 100) =>
-  timed(
-    { type: 'step-paused', by, data: { step, why: 'it failed', deadline: later(9000), nonce: 'n', ...more } },
+  eventAt(
+    { type: 'step-paused', by, data: { step, why: 'it failed', deadline: timeAt(9000), nonce: 'n', ...more } },
     at_s,
   );
 const users = (canWrite: 'all' | 'none', at_s: number, region = HOME) =>
-  timed(
+  eventAt(
     {
       type: 'users-observed',
       by,
-      data: { at: later(at_s), canWrite, regions: [region], routedTo: [region], writer: region },
+      data: { at: timeAt(at_s), canWrite, regions: [region], routedTo: [region], writer: region },
     },
     at_s,
   );
-const home = (verdict: 'lost' | 'impaired') => timed({ type: 'home-observed', by, data: { verdict, says: '' } }, 110);
+const home = (verdict: 'lost' | 'impaired') => eventAt({ type: 'home-observed', by, data: { verdict, says: '' } }, 110);
 
 const CRASH = pause({ endsWith: 'function' });
 const TIMEOUT = pause({ endsWith: 'observation' });
 const GATE = pause({ endsWith: 'observation', isGate: true });
-const LOCK = timed({ type: 'application-locked', by: 'bo', data: { reason: 'by hand' } }, 105);
-const NO_RETURN = timed(
+const LOCK = eventAt({ type: 'application-locked', by: 'bo', data: { reason: 'by hand' } }, 105);
+const NO_RETURN = eventAt(
   { type: 'step-acting', by, data: { step: 'promote-database', act: FAILOVER, noReturn: true } },
   90,
 );
 const SECOND_CRASH = [
   CRASH,
-  timed({ type: 'step-noted', by, data: { step, note: { kind: 'pause-ended' } } }, 120),
+  eventAt({ type: 'step-noted', by, data: { step, note: { kind: 'pause-ended' } } }, 120),
   pause({ endsWith: 'function' }, 130),
 ];
 
@@ -53,12 +62,12 @@ interface Situation {
 
 /** Polls a step once. People approved at second 60, and home is lost unless the move is planned. */
 async function poll({ events, at_s = 300, checkAge_s = 0, isPlanned, isAborted, isKmsDown, traits }: Situation) {
-  const { plan, facts } = planned(isPlanned ? 'healthy' : 'lost');
-  const check = timed({ type: 'reconciler-ran', by, data: { observedAt: later(at_s - checkAge_s) } }, at_s);
-  const votes = [vote('bo', 'approve', 59, plan), ...(isAborted ? [vote('bo', 'abort', 110, plan)] : [])];
-  const { world } = ledgerWith([...events, check], at_s, votes, opening(plan, facts));
+  const { plan, facts } = buildPlanAndFacts(isPlanned ? 'healthy' : 'lost');
+  const check = eventAt({ type: 'reconciler-ran', by, data: { observedAt: timeAt(at_s - checkAge_s) } }, at_s);
+  const votes = [castVote('bo', 'approve', 59, plan), ...(isAborted ? [castVote('bo', 'abort', 110, plan)] : [])];
+  const { world } = setUpLedger([...events, check], at_s, votes, listRequestEvents(plan, facts));
   if (isKmsDown) vi.spyOn(world.ledger, 'hasValidMac').mockRejectedValue(new Error('no answer'));
-  const question = formatPlainSummary(await requireOperation(world, ID), world.config, later(at_s));
+  const question = formatPlainSummary(await requireOperation(world, OPERATION_ID), world.config, timeAt(at_s));
 
   const perform = vi.fn(async () => undefined);
   const polled: Step<null, null> = {
@@ -70,9 +79,9 @@ async function poll({ events, at_s = 300, checkAge_s = 0, isPlanned, isAborted, 
     perform,
     ...traits,
   };
-  const result = await runStep(polled, { operation: ID, step }, world);
+  const result = await runStep(polled, { operation: OPERATION_ID, step }, world);
   expect(perform).not.toHaveBeenCalled();
-  return { result, question, state: (await requireOperation(world, ID)).steps.get(step) };
+  return { result, question, state: (await requireOperation(world, OPERATION_ID)).steps.get(step) };
 }
 
 const decide = (decision: ReturnType<Step<null, null>['decide']>) => ({ decide: () => decision });
@@ -128,7 +137,7 @@ test.each<[string, Situation, string?]>([
 
 test('a lock that arrives during the observation keeps the pause', async () => {
   const observe: Step<null>['observe'] = ({ ledger }) =>
-    ledger.append(ledger.op(ID), () => LOCK.event).then(() => null);
+    ledger.append(ledger.op(OPERATION_ID), () => LOCK.event).then(() => null);
   expect((await poll({ events: [TIMEOUT], traits: { observe } })).state?.status).toBe('paused');
 });
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { ResponseCache } from '../../../../lambdas/engine/runner/response-cache.ts';
-import { fails, no, silence } from '../../aws.ts';
+import { clientError, serverError, timeoutError } from '../../aws.ts';
 
 const throttled = Object.assign(new Error('Rate exceeded'), { name: 'Throttling', $metadata: { httpStatusCode: 400 } });
 const asked = (error?: Error) => (): Promise<string> => (error ? Promise.reject(error) : Promise.resolve('writer'));
 
-test.each([throttled, silence(), fails()])(
+test.each([throttled, timeoutError(), serverError()])(
   'the last cached response is used while AWS is unavailable (%s)',
   async (error) => {
     const answers = new ResponseCache(() => 0);
@@ -19,7 +19,7 @@ test.each([throttled, silence(), fails()])(
 test('a not-found error from AWS is thrown instead of returning the cached response', async () => {
   const answers = new ResponseCache(() => 0);
   await answers.callOrUseLast('a', asked());
-  await expect(answers.callOrUseLast('a', asked(no('DBClusterNotFoundFault')))).rejects.toThrow();
+  await expect(answers.callOrUseLast('a', asked(clientError('DBClusterNotFoundFault')))).rejects.toThrow();
 });
 
 test('a cached response expires after a minute', async () => {

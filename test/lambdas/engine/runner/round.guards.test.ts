@@ -6,17 +6,17 @@ import { replanAndAsk, tryCloseRound } from '../../../../lambdas/engine/runner/r
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { ask, decide, type Timed } from '../../../core/engine/rounds-fixture.ts';
-import { approvedOperation, fold, HOME, ID, timed, vote } from '../../../core/fixture.ts';
-import { fakeAws, no } from '../../aws.ts';
+import { approvedOperation, castVote, eventAt, foldEvents, HOME, OPERATION_ID } from '../../../core/fixture.ts';
+import { clientError, fakeAws } from '../../aws.ts';
 import { APP, APPROVED, finish, PLANNED, useLostHome } from '../../features/armed/fixture.ts';
-import { acted, ended } from '../../steps/fixture.ts';
-import { looking } from '../../steps/observe-context.ts';
-import { net } from '../../web.ts';
-import { ledgerWith } from './ledger-with.ts';
+import { stepActing, stepDone } from '../../steps/fixture.ts';
+import { buildObserveContext } from '../../steps/observe-context.ts';
+import { fakeNetwork } from '../../web.ts';
 import { began, changes, clearPerformed, from, performed, run, step } from './one-change.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const CALL = { action: 'x', act: FAILOVER, noReturn: true } as const;
-const CALLED = [began, acted('scale-out', FAILOVER, 101, undefined, true)];
+const CALLED = [began, stepActing('scale-out', FAILOVER, 101, undefined, true)];
 
 const createStep = (decision = changes, value = from): Step<null, string> => ({
   ...step(decision, undefined),
@@ -27,35 +27,35 @@ const createStep = (decision = changes, value = from): Step<null, string> => ({
 afterEach(clearPerformed);
 
 test('people are asked before a call that the step finds unapproved', async () => {
-  const { world, told } = ledgerWith([began], 300);
+  const { world, listNewEventTypes } = setUpLedger([began], 300);
   const change = { action: 'x', act: FAILOVER, noReturn: true, whyUnapproved: 'the loss has grown' } as const;
   await run(createStep({ do: 'change', changes: [change] }), world);
-  expect([told(), performed]).toEqual([['approval-asked'], []]);
+  expect([listNewEventTypes(), performed]).toEqual([['approval-asked'], []]);
 });
 
 describe('an approval that is too old', () => {
   test('its renewal does not replace a question that people are voting on', async () => {
-    const { world, told } = ledgerWith([began, ask(2, 1_700)], 1_900);
+    const { world, listNewEventTypes } = setUpLedger([began, ask(2, 1_700)], 1_900);
     await run(createStep(), world);
-    expect([told(), performed]).toEqual([[], []]);
+    expect([listNewEventTypes(), performed]).toEqual([[], []]);
   });
 
   test('no renewal is requested once a pending abort takes effect', async () => {
-    const { world, told } = ledgerWith(CALLED, 2_100);
+    const { world, listNewEventTypes } = setUpLedger(CALLED, 2_100);
     const data = { identity: 'bo', slackUser: 'U0BO', click: 'c', isPending: true } as const;
-    await world.ledger.append(world.ledger.abort(ID), () => ({ type: 'abort-accepted', by: 'bo', data }));
+    await world.ledger.append(world.ledger.abort(OPERATION_ID), () => ({ type: 'abort-accepted', by: 'bo', data }));
 
     expect(await run(createStep(), world)).toMatchObject({ status: 'stop' });
-    expect([told(), performed]).toEqual([['step-noted', 'step-refused'], []]);
+    expect([listNewEventTypes(), performed]).toEqual([['step-noted', 'step-refused'], []]);
   });
 
   test('a call that AWS has accepted keeps Abort closed', async () => {
     const events = [
       ...CALLED,
-      timed({ type: 'step-accepted', by: 'muster', data: { step: 'scale-out', act: FAILOVER } }, 102),
+      eventAt({ type: 'step-accepted', by: 'muster', data: { step: 'scale-out', act: FAILOVER } }, 102),
     ];
-    const { world, aborts } = ledgerWith(events, 1_900);
-    await withholdCall(createStep(), world, looking('scale-out', 1_900, { events }).context, [CALL]);
+    const { world, aborts } = setUpLedger(events, 1_900);
+    await withholdCall(createStep(), world, buildObserveContext('scale-out', 1_900, { events }).context, [CALL]);
     expect(aborts()).toEqual(['no-return']);
   });
 });
@@ -64,17 +64,17 @@ test.each([
   [true, ['approval-asked']],
   [false, []],
 ])('a lost region leads to a question only about a forced plan (forced: %s)', async (forced, types) => {
-  const { world, told } = ledgerWith([began], 300);
+  const { world, listNewEventTypes } = setUpLedger([began], 300);
   const replanning = createStep(changes, { ...from, plan: { ...from.plan, forced } });
-  await replanAndAsk(replanning, world, looking('scale-out', 300).context, 'home is lost', HOME);
-  expect(told()).toEqual(types);
+  await replanAndAsk(replanning, world, buildObserveContext('scale-out', 300).context, 'home is lost', HOME);
+  expect(listNewEventTypes()).toEqual(types);
 });
 
 test.each([
   ['people have just approved it', []],
   ['only a later round was closed', [ask(3, 295), decide(3, 'not-needed', 299)]],
 ])('a round does not count as closed if %s', async (_, events) => {
-  const { world } = ledgerWith([ask(2, 200), decide(2, 'approved', 290, ['ana', 'bo']), ...events], 300);
+  const { world } = setUpLedger([ask(2, 200), decide(2, 'approved', 290, ['ana', 'bo']), ...events], 300);
   expect(await tryCloseRound(world, approvedOperation([ask(2, 200)]), 2)).toBeUndefined();
 });
 
@@ -82,7 +82,7 @@ describe('Muster’s own approval', () => {
   useLostHome();
 
   const foldArmed = (events: readonly Timed[]) =>
-    fold([...APPROVED, ...events], [vote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan)]);
+    foldEvents([...APPROVED, ...events], [castVote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan)]);
 
   test.each([
     ['outlasts an unanswered offer of the fallback', [ask(2, 80)], true],
@@ -94,7 +94,7 @@ describe('Muster’s own approval', () => {
   });
 
   test('a home that Muster cannot check counts as neither lost nor back', async () => {
-    fakeAws({ AssumeRole: no('AccessDenied') });
+    fakeAws({ AssumeRole: clientError('AccessDenied') });
     const configuredApp = { ...APP, account: { id: '444455556666', externalId: 'x' } };
     expect(await finish(findArmedObjection({ now_ms: 0, configuredApp, operation: foldArmed([]) }))).toMatchObject({
       isUnobserved: true,
@@ -107,14 +107,14 @@ describe('Muster’s own approval', () => {
     ['skipped', 1, ['approval-asked']],
   ] as const)('if preflight was %s %i s ago, a home that answers again leads to %j', async (outcome, age_s, types) => {
     fakeAws();
-    net.ask = () => ({ status: 200 });
-    const { world, told } = ledgerWith([], 100);
+    fakeNetwork.ask = () => ({ status: 200 });
+    const { world, listNewEventTypes } = setUpLedger([], 100);
     const context = {
-      ...looking('scale-out', 100, { app: APP }).context,
-      operation: foldArmed([ended('preflight', 100 - age_s, outcome)]),
+      ...buildObserveContext('scale-out', 100, { app: APP }).context,
+      operation: foldArmed([stepDone('preflight', 100 - age_s, outcome)]),
     };
 
     await finish(withholdCall(createStep(), world, context, [CALL]));
-    expect(told()).toEqual(types);
+    expect(listNewEventTypes()).toEqual(types);
   });
 });

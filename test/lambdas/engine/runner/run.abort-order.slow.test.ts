@@ -13,7 +13,14 @@ import { recordVote as handleVote } from '../../../../lambdas/slack/approve/vote
 import { close } from '../../../../lambdas/steps/close/step.ts';
 import { report } from '../../../../lambdas/steps/report/step.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { config, ID, later, opening, planned, vote } from '../../../core/fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  listRequestEvents,
+  OPERATION_ID,
+  timeAt,
+} from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
 import { type Actor, everyInterleaving, type Played, type Shared } from './interleavings.ts';
 
@@ -25,8 +32,8 @@ afterEach(() => void vi.restoreAllMocks());
  * "Abort" against the point of no return, in every interleaving of the functions that decide it: the runner with a step
  * that makes the irreversible call, the traffic and the end behind it, `close`, and `approve` with an abort.
  */
-const CONFIG = config();
-const from = planned();
+const CONFIG = buildTestConfig();
+const from = buildPlanAndFacts();
 const names = createStreamNames('us-west-2');
 const events = (list: readonly { readonly event: NewEvent }[]): NewEvent[] => list.map(({ event }) => event);
 const started = (step: StepId): NewEvent => ({
@@ -38,9 +45,9 @@ const started = (step: StepId): NewEvent => ({
 /** Approved, and every step begun, so that only what matters here is played. */
 const seed = new Map<Stream, readonly NewEvent[]>([
   [
-    names.op(ID),
+    names.op(OPERATION_ID),
     [
-      ...events(opening(from.plan, from.facts)),
+      ...events(listRequestEvents(from.plan, from.facts)),
       {
         type: 'approval-decided',
         by: 'muster',
@@ -52,7 +59,7 @@ const seed = new Map<Stream, readonly NewEvent[]>([
       started('report'),
     ],
   ],
-  [names.vote(ID), events([vote('bo', 'approve', 59, from.plan)])],
+  [names.vote(OPERATION_ID), events([castVote('bo', 'approve', 59, from.plan)])],
 ]);
 
 type Answer = 'takes' | 'refuses';
@@ -101,8 +108,8 @@ function machine(
     writes: ['op', 'abort'],
     mayDie,
     run: async (at) => {
-      const world = { config: CONFIG, environment: {}, ledger: at.ledger, getNow_ms: () => Date.parse(later(120)) };
-      const of = (step: StepId): StepInput => ({ operation: ID, step });
+      const world = { config: CONFIG, environment: {}, ledger: at.ledger, getNow_ms: () => Date.parse(timeAt(120)) };
+      const of = (step: StepId): StepInput => ({ operation: OPERATION_ID, step });
       const called: [StepId, (input: StepInput) => Promise<StepResult>][] = steps(at).map((step) => [
         step.definition.id,
         (input) => runStep(step, input, { ...world, createNonce: () => 'n0nce' } as StepDependencies),
@@ -135,14 +142,14 @@ const aborting = (who: 'bo' | 'chen'): Actor => ({
       append: async (stream, decide) => {
         const result = await ledger.append(stream, decide);
         // The vote is its last write. Then it checks whether a waiting step must be woken.
-        if (stream === ledger.vote(ID)) onlyReads();
+        if (stream === ledger.vote(OPERATION_ID)) onlyReads();
         return result;
       },
     };
     const refusal = await handleVote(
       { config: CONFIG, environment: {}, ledger: told, slack: {} } as Parameters<typeof handleVote>[0],
       {
-        operation: ID,
+        operation: OPERATION_ID,
         slackUser: CONFIG.people[who]?.slack[0] ?? '',
         choice: 'abort',
         round: 0,
@@ -160,7 +167,12 @@ const aborting = (who: 'bo' | 'chen'): Actor => ({
 
 function fold(streams: Played['streams']): Operation {
   const of = (stream: Stream) => (streams.get(stream) ?? []).map(({ event }: LedgerRecord) => event);
-  const operation = foldOperation(ID, of(names.op(ID)), of(names.vote(ID)), of(names.abort(ID)));
+  const operation = foldOperation(
+    OPERATION_ID,
+    of(names.op(OPERATION_ID)),
+    of(names.vote(OPERATION_ID)),
+    of(names.abort(OPERATION_ID)),
+  );
   if (operation === undefined) throw new Error('the ledger lost the operation');
   return operation;
 }
@@ -233,7 +245,7 @@ test('an abort is still possible after AWS definitively rejects the call', async
 test('two people who abort at once are both accepted', async () => {
   const { streams, answers } = await lastOf([aborting('bo'), aborting('chen')]);
   expect(answers).toEqual({ bo: 'accepted', chen: 'accepted' });
-  expect(streams.get(names.abort(ID))?.map(({ event }) => event.type)).toEqual(['abort-accepted']);
+  expect(streams.get(names.abort(OPERATION_ID))?.map(({ event }) => event.type)).toEqual(['abort-accepted']);
 });
 
 test('an abort is ordered consistently with a database failover made outside Muster', async () => {

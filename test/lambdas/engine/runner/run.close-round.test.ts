@@ -5,13 +5,13 @@ import { promoteDatabase } from '../../../../core/steps/promote-database/definit
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
-import { digest, ID, later } from '../../../core/fixture.ts';
+import { hashText, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
 import { CALL, from, STEP, world } from './races-world.ts';
 
 const question: NewEvent = {
   type: 'approval-asked',
   by: `step:${STEP}`,
-  data: { round: 2, planHash: hashPlan(from.plan, digest), deadline: later(900), why: '', nonce: 'n' },
+  data: { round: 2, planHash: hashPlan(from.plan, hashText), deadline: timeAt(900), why: '', nonce: 'n' },
 };
 const approval: NewEvent = {
   type: 'approval-decided',
@@ -30,7 +30,7 @@ test.each([
     getTimeLimit_s: () => 3600,
     atLimit: 'pause',
     observe: async () => {
-      if (isApproved) await of.ledger.append(of.ledger.op(ID), () => approval);
+      if (isApproved) await of.ledger.append(of.ledger.op(OPERATION_ID), () => approval);
       return null;
     },
     decide: () =>
@@ -41,7 +41,7 @@ test.each([
       calls.push(action);
     },
   };
-  await runStep(step, { operation: ID, step: STEP }, of);
-  expect((await requireOperation(of, ID)).rounds.at(-1)?.decision?.outcome).toBe(outcome);
+  await runStep(step, { operation: OPERATION_ID, step: STEP }, of);
+  expect((await requireOperation(of, OPERATION_ID)).rounds.at(-1)?.decision?.outcome).toBe(outcome);
   expect(calls).toEqual(expectedCalls);
 });

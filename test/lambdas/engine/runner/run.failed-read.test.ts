@@ -9,8 +9,8 @@ import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { ID, later, STANDBY, timed } from '../../../core/fixture.ts';
-import { ledgerWith } from './ledger-with.ts';
+import { eventAt, OPERATION_ID, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const step = 'scale-out';
 const START_S = 70;
@@ -44,7 +44,7 @@ const swallow = (decision: Decision): Partial<Step> => ({
 
 /** Returns a function that makes one attempt at each of the given seconds since the step's start. */
 function startStep(base: Partial<Step> = {}) {
-  const events = [timed({ type: 'step-started', by: 'step:scale-out', data: { step, region: STANDBY } }, START_S)];
+  const events = [eventAt({ type: 'step-started', by: 'step:scale-out', data: { step, region: STANDBY } }, START_S)];
   const plain: Step = {
     definition,
     getTimeLimit_s: () => 900,
@@ -55,19 +55,19 @@ function startStep(base: Partial<Step> = {}) {
   };
   return async (more: Partial<Step>, ...times_s: number[]) => {
     for (const time_s of times_s) {
-      const { world } = ledgerWith(events, START_S + time_s);
-      const read = () => world.ledger.read(world.ledger.op(ID));
+      const { world } = setUpLedger(events, START_S + time_s);
+      const read = () => world.ledger.read(world.ledger.op(OPERATION_ID));
       const { length } = await read();
       const environment = { ...world.environment, prefix: 'muster', region: STANDBY };
-      await runStep({ ...plain, ...base, ...more }, { operation: ID, step }, { ...world, environment });
+      await runStep({ ...plain, ...base, ...more }, { operation: OPERATION_ID, step }, { ...world, environment });
       for (const { event } of (await read()).slice(length)) {
         const { type, by, data } = event;
-        events.push(timed({ type, by, data } as Parameters<typeof timed>[0], START_S + time_s));
+        events.push(eventAt({ type, by, data } as Parameters<typeof eventAt>[0], START_S + time_s));
       }
     }
-    const { world } = ledgerWith(events, 0);
-    const operation = await requireOperation(world, ID);
-    const summary = formatPlainSummary(operation, world.config, later(START_S + Math.max(...times_s)));
+    const { world } = setUpLedger(events, 0);
+    const operation = await requireOperation(world, OPERATION_ID);
+    const summary = formatPlainSummary(operation, world.config, timeAt(START_S + Math.max(...times_s)));
     return { ...operation.steps.get(step), summary, eventCount: events.length - 1 };
   };
 }

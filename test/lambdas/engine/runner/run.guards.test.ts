@@ -17,58 +17,77 @@ import {
 } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import type { Timed } from '../../../core/engine/rounds-fixture.ts';
-import { approvedOperation, HOME, ID, later, opening, STANDBY, shop, timed, vote } from '../../../core/fixture.ts';
-import { end } from '../../reconciler/operations.ts';
-import { ended } from '../../steps/fixture.ts';
-import { accepted, healthy, observed } from '../../steps/promotion.ts';
-import { called } from '../../steps/promotion-events.ts';
-import { ledgerWith } from './ledger-with.ts';
+import {
+  approvedOperation,
+  castVote,
+  eventAt,
+  getShop,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { operationEnded } from '../../reconciler/operations.ts';
+import { stepDone } from '../../steps/fixture.ts';
+import { callAcceptedAt, databaseObservedAt, PLANNED_PROMOTE } from '../../steps/promotion.ts';
+import { databaseCalledAt } from '../../steps/promotion-events.ts';
 import { began, changes, clearPerformed, from, performed, run, step } from './one-change.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 type PauseData = Partial<EventData['step-paused']>;
 
 const STEP = step(changes, undefined);
-const APPROVAL = vote('bo', 'approve', 59, from.plan);
+const APPROVAL = castVote('bo', 'approve', 59, from.plan);
 
 afterEach(clearPerformed);
 
 const pause = (change: PauseData = {}, at_s = 200): Timed =>
-  timed(
+  eventAt(
     {
       type: 'step-paused',
       by: 'muster',
-      data: { step: 'scale-out', why: '', deadline: later(9_000), nonce: 'n', ...change },
+      data: { step: 'scale-out', why: '', deadline: timeAt(9_000), nonce: 'n', ...change },
     },
     at_s,
   );
 
 describe('holds', () => {
-  const MOVED = [called(FAILOVER, 110), ended('promote-database', 150)];
+  const MOVED = [databaseCalledAt(FAILOVER, 110), stepDone('promote-database', 150)];
 
   test('a move pauses without a call once a deploy has lowered the mode', async () => {
-    const { world, told } = ledgerWith([began], 300);
-    await run(STEP, { ...world, config: { ...world.config, applications: { shop: { ...shop(), mode: 'observe' } } } });
-    expect([told(), performed]).toEqual([['step-paused'], []]);
+    const { world, listNewEventTypes } = setUpLedger([began], 300);
+    await run(STEP, {
+      ...world,
+      config: { ...world.config, applications: { shop: { ...getShop(), mode: 'observe' } } },
+    });
+    expect([listNewEventTypes(), performed]).toEqual([['step-paused'], []]);
   });
 
   test('Abort opens again when the writer is back in the old region', async () => {
-    const { world, aborts } = ledgerWith([began, ...MOVED, observed(HOME, 'settled', 250)], 300);
+    const { world, aborts } = setUpLedger([began, ...MOVED, databaseObservedAt(HOME, 'settled', 250)], 300);
     await run(STEP, world);
     expect([aborts(), performed]).toEqual([['no-return', 'no-return-withdrawn'], []]);
   });
 
   test('Abort stays closed during another hold', async () => {
-    const checked = timed(
-      { type: 'interruption-checked', by: 'muster', data: { observedAt: later(985), sign: 'DNS leads home' } },
+    const checked = eventAt(
+      { type: 'interruption-checked', by: 'muster', data: { observedAt: timeAt(985), sign: 'DNS leads home' } },
       990,
     );
-    const { world, told, aborts } = ledgerWith([ended('preflight', 70), began, ...MOVED, checked], 1_000);
+    const { world, listNewEventTypes, aborts } = setUpLedger(
+      [stepDone('preflight', 70), began, ...MOVED, checked],
+      1_000,
+    );
     await run(STEP, world);
-    expect([told(), aborts()]).toEqual([['step-paused'], ['no-return']]);
+    expect([listNewEventTypes(), aborts()]).toEqual([['step-paused'], ['no-return']]);
   });
 
   test('a step after verify ends without a call if the writer is back', async () => {
-    const { world, outcome } = ledgerWith([began, ...MOVED, ended('verify', 200), observed(HOME, 'settled', 250)], 300);
+    const { world, outcome } = setUpLedger(
+      [began, ...MOVED, stepDone('verify', 200), databaseObservedAt(HOME, 'settled', 250)],
+      300,
+    );
     await run(STEP, world);
     expect([outcome(), performed]).toMatchObject([{ outcome: 'unconfirmed' }, []]);
   });
@@ -81,23 +100,28 @@ describe('a decision about a pause', () => {
     flags: PauseData,
     now_s = 300,
   ): Promise<readonly string[]> {
-    const { world, told } = ledgerWith(
+    const { world, listNewEventTypes } = setUpLedger(
       [pause({ step: id, ...flags })],
       now_s,
       [],
-      opening(healthy.plan, healthy.facts),
+      listRequestEvents(PLANNED_PROMOTE.plan, PLANNED_PROMOTE.facts),
     );
     const decision = {
       identity: 'bo',
       slackUser: 'U0BO',
       choice,
-      at: later(290),
+      at: timeAt(290),
       reason: '',
       step: id,
-      pausedAt: later(200),
+      pausedAt: timeAt(200),
     };
-    await applyPauseVerdict({ do: 'resume', choice, vote: decision }, world, await requireOperation(world, ID), id);
-    return told();
+    await applyPauseVerdict(
+      { do: 'resume', choice, vote: decision },
+      world,
+      await requireOperation(world, OPERATION_ID),
+      id,
+    );
+    return listNewEventTypes();
   }
 
   test.each<[StepId, PauseData, string]>([
@@ -117,15 +141,15 @@ describe('a decision about a pause', () => {
 describe('the ledger changes while a step observes', () => {
   /** Returns an attempt that has read only the pause, and a ledger that has gone on since. */
   function createRace(events: readonly Timed[], votes: readonly Timed[] = []) {
-    const { world: deps, told } = ledgerWith([began, pause(), ...events], 300, [APPROVAL, ...votes]);
+    const { world: deps, listNewEventTypes } = setUpLedger([began, pause(), ...events], 300, [APPROVAL, ...votes]);
     const attempt: Attempt = {
-      step: { ...STEP, findPauseWithdrawal: async () => ended('scale-out', 300).event },
-      input: { operation: ID, step: 'scale-out' },
+      step: { ...STEP, findPauseWithdrawal: async () => stepDone('scale-out', 300).event },
+      input: { operation: OPERATION_ID, step: 'scale-out' },
       deps,
       operation: approvedOperation([began, pause()]),
       now_ms: deps.getNow_ms(),
     };
-    return { attempt, context: createStepContext(attempt, shop()), told };
+    return { attempt, context: createStepContext(attempt, getShop()), listNewEventTypes };
   }
 
   test.each<[string, typeof withdrawGatePause]>([
@@ -134,30 +158,33 @@ describe('the ledger changes while a step observes', () => {
   ])('%s ends only the pause that it has checked', async (_, endIt) => {
     const races = [createRace([]), createRace([pause({}, 299)])];
     for (const { attempt, context } of races) await endIt(attempt, context);
-    expect(races.map(({ told }) => told().length)).toEqual([1, 0]);
+    expect(races.map(({ listNewEventTypes }) => listNewEventTypes().length)).toEqual([1, 0]);
   });
 
   test('a pause does not end by itself once a person has chosen Skip', async () => {
-    const { attempt, told } = createRace([], [vote('bo', 'skip', 299, from.plan, { step: 'scale-out' })]);
+    const { attempt, listNewEventTypes } = createRace(
+      [],
+      [castVote('bo', 'skip', 299, from.plan, { step: 'scale-out' })],
+    );
     await endPause(attempt);
-    expect(told()).toEqual([]);
+    expect(listNewEventTypes()).toEqual([]);
   });
 
   test('a step that sees the writer move stops if an abort came first', async () => {
-    const { attempt, context } = createRace([], [vote('bo', 'abort', 299, from.plan)]);
-    const observer = { ...STEP, listEventsToRecord: () => [observed(STANDBY, 'settled', 300).event] };
+    const { attempt, context } = createRace([], [castVote('bo', 'abort', 299, from.plan)]);
+    const observer = { ...STEP, listEventsToRecord: () => [databaseObservedAt(STANDBY, 'settled', 300).event] };
     expect((await observeAndDecide({ ...attempt, step: observer }, context)).decision).toEqual({ do: 'stop' });
   });
 
   test('an operation that has ended records only AWS’s answers', async () => {
-    const { attempt, told } = createRace([end('aborted', 299)]);
+    const { attempt, listNewEventTypes } = createRace([operationEnded('aborted', 299)]);
     const { deps, operation, now_ms } = attempt;
 
     await replacePause(attempt, 'another question');
     await pauseStep(deps, operation, 'scale-out', 'another question', now_ms);
     await finishStep(deps, operation, 'scale-out', 'done', '');
-    for (const { event } of [called(FAILOVER, 300), accepted(FAILOVER, 300)])
+    for (const { event } of [databaseCalledAt(FAILOVER, 300), callAcceptedAt(FAILOVER, 300)])
       await appendUnlessEnded(deps, operation, event);
-    expect(told()).toEqual(['step-accepted']);
+    expect(listNewEventTypes()).toEqual(['step-accepted']);
   });
 });

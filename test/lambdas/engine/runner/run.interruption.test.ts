@@ -3,24 +3,24 @@ import { scaleOut as definition } from '../../../../core/steps/scale-out/definit
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
-import { ID, later, timed } from '../../../core/fixture.ts';
-import { ended } from '../../steps/fixture.ts';
-import { ledgerWith } from './ledger-with.ts';
+import { eventAt, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { stepDone } from '../../steps/fixture.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const [step, by] = ['scale-out', 'step:scale-out'] as const;
-const looked = (seconds: number) => timed({ type: 'step-looked', by, data: { step, says: 'it starts' } }, seconds);
+const looked = (seconds: number) => eventAt({ type: 'step-looked', by, data: { step, says: 'it starts' } }, seconds);
 const paused = (seconds: number, cause: object = {}) =>
-  timed(
-    { type: 'step-paused', by, data: { step, why: 'it waits', deadline: later(90_000), nonce: 'n', ...cause } },
+  eventAt(
+    { type: 'step-paused', by, data: { step, why: 'it waits', deadline: timeAt(90_000), nonce: 'n', ...cause } },
     seconds,
   );
 const retried = (seconds: number) =>
-  timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);
+  eventAt({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);
 
-const ran = (seconds: number) => timed({ type: 'reconciler-ran', by: 'muster:reconciler', data: {} }, seconds);
+const ran = (seconds: number) => eventAt({ type: 'reconciler-ran', by: 'muster:reconciler', data: {} }, seconds);
 const checked = (seconds: number, sign: string | null, observed = seconds - 5) =>
-  timed(
-    { type: 'interruption-checked', by: 'muster:reconciler', data: { observedAt: later(observed), sign } },
+  eventAt(
+    { type: 'interruption-checked', by: 'muster:reconciler', data: { observedAt: timeAt(observed), sign } },
     seconds,
   );
 const everyMinute = (from: number) => Array.from({ length: (1_000 - from) / 60 }, (_, nth) => ran(from + 60 * nth));
@@ -49,7 +49,7 @@ test.each([
   ],
   ['people slept through a pause', [paused(90), ...everyMinute(100), retried(990)], 'runs'],
 ])('a step that may have been interrupted waits, asks or continues as appropriate: %s', async (_, events, expected) => {
-  const { world } = ledgerWith([ended('preflight', 62), ...events], 1_000);
+  const { world } = setUpLedger([stepDone('preflight', 62), ...events], 1_000);
   let hasObserved = false;
   const waiting: Step<null, never> = {
     definition,
@@ -62,7 +62,7 @@ test.each([
     decide: () => ({ do: 'wait', why: 'it is under way' }),
     perform: () => Promise.resolve(),
   };
-  await runStep(waiting, { operation: ID, step }, world);
-  const { pause } = (await requireOperation(world, ID)).steps.get(step) ?? {};
+  await runStep(waiting, { operation: OPERATION_ID, step }, world);
+  const { pause } = (await requireOperation(world, OPERATION_ID)).steps.get(step) ?? {};
   expect([hasObserved, pause?.cause === 'interrupted']).toEqual([expected === 'runs', expected === 'asks']);
 });

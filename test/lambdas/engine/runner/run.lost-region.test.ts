@@ -6,13 +6,23 @@ import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { RenewalResult, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { repeatIn, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { chain, HOME, ID, later, opening, planned, STANDBY, timed, vote } from '../../../core/fixture.ts';
-import { acted, ended } from '../../steps/fixture.ts';
-import { ledgerWith } from './ledger-with.ts';
+import {
+  buildPlanAndFacts,
+  castVote,
+  chainEvents,
+  eventAt,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { stepActing, stepDone } from '../../steps/fixture.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
-type Timed = ReturnType<typeof timed>;
-const healthy = planned('healthy');
-const forced = planned('lost');
+type Timed = ReturnType<typeof eventAt>;
+const healthy = buildPlanAndFacts('healthy');
+const forced = buildPlanAndFacts('lost');
 const failback = { ...healthy, plan: { ...healthy.plan, from: STANDBY, to: HOME } };
 
 /** A new plan that is still forced, although home answers in part. */
@@ -22,33 +32,33 @@ const replanWithApis = (verdict: 'healthy' | 'lost') => async (): Promise<Renewa
 };
 
 const observed = (isLost: boolean, seconds: number) =>
-  timed({ type: 'region-observed', by: 'muster:reconciler', data: { region: HOME, isLost } }, seconds);
+  eventAt({ type: 'region-observed', by: 'muster:reconciler', data: { region: HOME, isLost } }, seconds);
 const LOST = observed(true, 110);
 const asked = (seconds: number) => {
   const cause = { why: 'it is lost', isRenewal: true, lostRegion: HOME } as const;
-  const data = { round: 2, planHash: 'h2', deadline: later(9_000), nonce: 'n', plan: forced.plan, ...cause };
-  return timed({ type: 'approval-asked', by: 'step:scale-out', data }, seconds);
+  const data = { round: 2, planHash: 'h2', deadline: timeAt(9_000), nonce: 'n', plan: forced.plan, ...cause };
+  return eventAt({ type: 'approval-asked', by: 'step:scale-out', data }, seconds);
 };
 const decided = (decision: 'declined' | 'expired') =>
-  timed(
+  eventAt(
     { type: 'approval-decided', by: 'muster', data: { round: 2, decision, by: [], votes: { seq: 0, mac: '' } } },
     130,
   );
 const paused = (seconds: number, cause: object = { lostRegion: HOME }) => {
-  const data = { step: 'scale-out', why: 'it waits', deadline: later(9_000), nonce: 'n', ...cause } as const;
-  return timed({ type: 'step-paused', by: 'step:scale-out', data }, seconds);
+  const data = { step: 'scale-out', why: 'it waits', deadline: timeAt(9_000), nonce: 'n', ...cause } as const;
+  return eventAt({ type: 'step-paused', by: 'step:scale-out', data }, seconds);
 };
 const retried = (seconds: number) =>
-  timed({ type: 'step-resumed', by: 'bo', data: { step: 'scale-out', choice: 'retry', by: 'bo' } }, seconds);
+  eventAt({ type: 'step-resumed', by: 'bo', data: { step: 'scale-out', choice: 'retry', by: 'bo' } }, seconds);
 
 /** Makes one attempt at second 200 of a step that would wait. */
 async function attempt(
   events: readonly Timed[],
   of: { plan: Plan; facts: PlanFacts } = healthy,
   change: Partial<Step<null, never>> = {},
-  begin = opening(of.plan, of.facts),
+  begin = listRequestEvents(of.plan, of.facts),
 ) {
-  const { world } = ledgerWith(events, 200, [vote('bo', 'approve', 59, of.plan)], begin);
+  const { world } = setUpLedger(events, 200, [castVote('bo', 'approve', 59, of.plan)], begin);
   let hasObserved = false;
   const step: Step<null, never> = {
     definition,
@@ -64,8 +74,8 @@ async function attempt(
     replan: async (): Promise<RenewalResult> => ({ ok: true, value: forced }),
     ...change,
   };
-  await runStep(step, { operation: ID, step: 'scale-out' }, world);
-  const { rounds, steps } = await requireOperation(world, ID);
+  await runStep(step, { operation: OPERATION_ID, step: 'scale-out' }, world);
+  const { rounds, steps } = await requireOperation(world, OPERATION_ID);
   return { hasObserved, rounds, pause: steps.get('scale-out')?.pause };
 }
 
@@ -92,11 +102,11 @@ describe('loss of the source region during a planned move', () => {
   test('an application that waits for an earlier wave requests the forced move at once', async () => {
     const members = [
       { application: 'blog', wave: 1, operation: 'promote-blog-1' },
-      { application: 'shop', wave: 2, operation: ID },
+      { application: 'shop', wave: 2, operation: OPERATION_ID },
     ];
     const group = { id: 'promote-all-1', name: 'all', members, leftOut: [] };
-    const begin = opening(healthy.plan, healthy.facts).map((one) =>
-      one.event.type === 'operation-requested' ? timed({ ...one.event, data: { ...one.event.data, group } }, 5) : one,
+    const begin = listRequestEvents(healthy.plan, healthy.facts).map((one) =>
+      one.event.type === 'operation-requested' ? eventAt({ ...one.event, data: { ...one.event.data, group } }, 5) : one,
     );
     const waiting = { awaitEarlierWaves: async () => repeatIn(5) };
     expect(await attempt([], healthy, waiting, begin)).toMatchObject({ hasObserved: false, rounds: [{ round: 1 }] });
@@ -130,16 +140,19 @@ describe('loss of the target region', () => {
     },
   );
   test('losing the target region after the point of no return advises a promote instead of an abort', async () => {
-    const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), LOST], failback);
+    const { pause } = await attempt([stepActing('promote-database', FAILOVER, 105, undefined, true), LOST], failback);
     expect(pause?.why).toContain('If users are not served in us-west-2, type /dr promote shop');
     expect(pause?.why).not.toContain('Abort');
   });
   const writer = { step: 'promote-database', writer: HOME, movement: 'settled', says: '' } as const;
   test.each([
-    ['Users are sent there', ended('switch-traffic', 108)],
-    ['The writer is there', timed({ type: 'database-observed', by: 'step:promote-database', data: writer }, 108)],
+    ['Users are sent there', stepDone('switch-traffic', 108)],
+    ['The writer is there', eventAt({ type: 'database-observed', by: 'step:promote-database', data: writer }, 108)],
   ])('losing the target region of a failback always advises a promote when: %s', async (fact, event) => {
-    const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), event, LOST], failback);
+    const { pause } = await attempt(
+      [stepActing('promote-database', FAILOVER, 105, undefined, true), event, LOST],
+      failback,
+    );
     expect(pause?.why).toContain(`${fact}, so type /dr promote shop`);
   });
   test('a take-out of the standby pauses and advises a promote when home is lost', async () => {
@@ -186,6 +199,6 @@ describe('recovery of a lost region', () => {
 });
 
 test('approval verification covers the ledger event that recorded the region’s loss', () => {
-  const events = chain(`op#us-west-2#${ID}`, [LOST, asked(120)]);
+  const events = chainEvents(`op#us-west-2#${OPERATION_ID}`, [LOST, asked(120)]);
   expect(listApprovalRecords({ opRecords: events, voteRecords: [] }, 2)).toEqual(events);
 });

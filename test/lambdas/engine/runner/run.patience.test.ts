@@ -4,23 +4,23 @@ import { scaleOut as definition } from '../../../../core/steps/scale-out/definit
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
-import { ID, later, STANDBY, timed } from '../../../core/fixture.ts';
-import { acted } from '../../steps/fixture.ts';
-import { ledgerWith } from './ledger-with.ts';
+import { eventAt, OPERATION_ID, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { stepActing } from '../../steps/fixture.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const users = (canWrite: UsersObserved['canWrite'], seconds: number) => {
-  const data = { at: later(seconds), canWrite, regions: [], routedTo: [], writer: null };
-  return timed({ type: 'users-observed', by: 'muster:reconciler', data }, seconds);
+  const data = { at: timeAt(seconds), canWrite, regions: [], routedTo: [], writer: null };
+  return eventAt({ type: 'users-observed', by: 'muster:reconciler', data }, seconds);
 };
 const started = (seconds: number) =>
-  timed({ type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: STANDBY } }, seconds);
-const retried = timed({ type: 'step-resumed', by: 'bo', data: { step: 'verify', choice: 'retry', by: 'bo' } }, 300);
+  eventAt({ type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: STANDBY } }, seconds);
+const retried = eventAt({ type: 'step-resumed', by: 'bo', data: { step: 'verify', choice: 'retry', by: 'bo' } }, 300);
 /** People approved at second 60. */
 const DOWN = [users('none', 30), started(70)];
 
 /** Returns the newest event after one attempt of a step with a limit of 15 minutes. */
 async function attempt(events: typeof DOWN, seconds: number, change: Partial<Step<null, never>> = {}) {
-  const { world, told } = ledgerWith(events, seconds);
+  const { world, listNewEventTypes } = setUpLedger(events, seconds);
   const step: Step<null, never> = {
     definition,
     getTimeLimit_s: () => 900,
@@ -31,8 +31,8 @@ async function attempt(events: typeof DOWN, seconds: number, change: Partial<Ste
     perform: () => Promise.resolve(),
     ...change,
   };
-  await runStep(step, { operation: ID, step: 'scale-out' }, world);
-  return told().at(-1);
+  await runStep(step, { operation: OPERATION_ID, step: 'scale-out' }, world);
+  return listNewEventTypes().at(-1);
 }
 
 describe('step time limits during an outage', () => {
@@ -42,7 +42,7 @@ describe('step time limits during an outage', () => {
     ['even if Muster cannot tell for a while', [...DOWN, users('unknown', 300), users('none', 400)], 660],
     ['10 minutes after a Retry of any step', [...DOWN, retried], 900],
     ['2 minutes after its start, if it follows a slow step', [users('none', 30), started(600)], 720],
-    ['2 minutes after its change', [...DOWN, acted('scale-out', PUT_FLAG, 600)], 720],
+    ['2 minutes after its change', [...DOWN, stepActing('scale-out', PUT_FLAG, 600)], 720],
   ])('during an outage, a step that delays recovery pauses %s', async (_, events, seconds) => {
     expect([await attempt(events, seconds - 1), await attempt(events, seconds)]).toEqual([
       'step-looked',
@@ -61,8 +61,8 @@ describe('step time limits during an outage', () => {
 
 describe('step time limits after a Route 53 API outage', () => {
   const looked = (seconds: number, cause: object = {}) =>
-    timed({ type: 'step-looked', by: 'step:scale-out', data: { step: 'scale-out', says: 'x', ...cause } }, seconds);
-  const tried = [...DOWN, acted('scale-out', PUT_FLAG, 80), looked(120, { waitsFor: 'route53-api' })];
+    eventAt({ type: 'step-looked', by: 'step:scale-out', data: { step: 'scale-out', says: 'x', ...cause } }, seconds);
+  const tried = [...DOWN, stepActing('scale-out', PUT_FLAG, 80), looked(120, { waitsFor: 'route53-api' })];
   const decide = () => ({ do: 'change', changes: [{ act: PUT_FLAG, action: undefined as never }] }) as const;
   test('a change is still retried after an hour of waiting for Route 53', async () => {
     const perform = vi.fn(() => Promise.resolve());
@@ -99,9 +99,9 @@ describe('a wait for Route 53', () => {
     }),
     perform: () => Promise.reject(new Error('no answer')),
   };
-  const tried = [...DOWN, acted('scale-out', PUT_FLAG, 80)];
-  const data = { step: 'scale-out', why: 'x', deadline: later(300), nonce: 'n', isStalled: true, waitsFor } as const;
-  const stalled = [...tried, timed({ type: 'step-paused', by: 'step:scale-out', data }, 190)];
+  const tried = [...DOWN, stepActing('scale-out', PUT_FLAG, 80)];
+  const data = { step: 'scale-out', why: 'x', deadline: timeAt(300), nonce: 'n', isStalled: true, waitsFor } as const;
+  const stalled = [...tried, eventAt({ type: 'step-paused', by: 'step:scale-out', data }, 190)];
 
   test.each([
     ['a silent API', wait],
@@ -121,8 +121,8 @@ test('a step keeps its full time limit while users are served', async () => {
 });
 
 test('a step that paused early can still finish by itself until its time limit', async () => {
-  const data = { step: 'scale-out', why: 'no task starts', deadline: later(9_000), nonce: 'n' } as const;
-  const events = [...DOWN, timed({ type: 'step-paused', by: 'step:scale-out', data }, 660)];
+  const data = { step: 'scale-out', why: 'no task starts', deadline: timeAt(9_000), nonce: 'n' } as const;
+  const events = [...DOWN, eventAt({ type: 'step-paused', by: 'step:scale-out', data }, 660)];
   const up = { decide: () => ({ do: 'done', outcome: 'done', detail: 'they run' }) as const };
   expect([await attempt(events, 969, up), await attempt(events, 970, up)]).toEqual(['step-done', undefined]);
 });

@@ -11,9 +11,9 @@ import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { finishStep, pauseStep, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { move } from '../../../core/acts.ts';
-import { digest, ID, later, opening, vote } from '../../../core/fixture.ts';
-import { no } from '../../aws.ts';
-import { type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import { castVote, hashText, listRequestEvents, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { clientError } from '../../aws.ts';
+import { createMemoryLedger, type MemoryLedger } from '../../memory-ledger.ts';
 import { accepted, by, CALL, ended, from, overNow, type Point, STEP, world } from './races-world.ts';
 
 /**
@@ -40,7 +40,8 @@ function mover({ noReturn = true, ends }: { noReturn?: boolean; ends?: Error } =
   };
   return { step, called };
 }
-const run = (step: Step<null, string>, of: StepDependencies) => runStep(step, { operation: ID, step: STEP }, of);
+const run = (step: Step<null, string>, of: StepDependencies) =>
+  runStep(step, { operation: OPERATION_ID, step: STEP }, of);
 /** Once, right after the step wrote down what it is about to do. */
 const afterEntry = (write: (ledger: MemoryLedger) => void): Point => {
   let isDone = false;
@@ -56,7 +57,7 @@ test.each([
   ['after', [true, false]],
 ])('a rejected call still blocks aborts if another invocation made the same call %s it', async (_, tries) => {
   const { of, aborts } = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
-  const operation = await requireOperation(of, ID);
+  const operation = await requireOperation(of, OPERATION_ID);
   const refused = () => withdrawRefusedCall(of, operation, STEP, CALL, 'it moves already', { isFirstTry: true });
   for (const isFirstTry of tries) await tryPassNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
   expect(await refused()).toBe(false);
@@ -75,22 +76,22 @@ describe('races between recording a call and making it', () => {
   test.each([true, false])(
     'an abort prevents a call that is recorded but not yet made (irreversible: %s)',
     async (noReturn) => {
-      const { of, told, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), accepted)));
+      const { of, told, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(OPERATION_ID), accepted)));
       const { step, called } = mover({ noReturn });
       expect(await run(step, of)).toMatchObject({ status: 'stop' });
       expect(called).toEqual([]);
       // The call was not made, so the abort holds and the record is withdrawn.
       expect(aborts()).toEqual(['abort-accepted']);
       expect(told()).toEqual(['step-acting', 'step-refused']);
-      expect((await requireOperation(of, ID)).steps.get(STEP)?.acts).toEqual([]);
-      expect((await requireOperation(of, ID)).noReturn).toBeUndefined();
+      expect((await requireOperation(of, OPERATION_ID)).steps.get(STEP)?.acts).toEqual([]);
+      expect((await requireOperation(of, OPERATION_ID)).noReturn).toBeUndefined();
     },
   );
 
   test.each([true, false])(
     'ending the operation prevents a call that is recorded but not yet made (irreversible: %s)',
     async (noReturn) => {
-      const { of } = world(afterEntry((ledger) => ledger.put(ledger.op(ID), ended)));
+      const { of } = world(afterEntry((ledger) => ledger.put(ledger.op(OPERATION_ID), ended)));
       const { step, called } = mover({ noReturn });
       expect(await run(step, of)).toMatchObject({ status: 'stop' });
       expect(called).toEqual([]);
@@ -107,17 +108,17 @@ describe('races between recording a call and making it', () => {
     await run(step, first.of);
     expect([first.told(), first.aborts()]).toEqual([['step-acting'], ['no-return']]);
     const late = world(undefined, [by({ act: CALL }, 'step-acting')]);
-    late.ledger.put(late.ledger.abort(ID), by({ act: CALL, how: 'called' }, 'no-return'));
+    late.ledger.put(late.ledger.abort(OPERATION_ID), by({ act: CALL, how: 'called' }, 'no-return'));
     await run({ ...step, getTimeLimit_s: () => 0 }, late.of);
     expect([late.told(), late.aborts()]).toEqual([
       ['step-noted', 'step-refused', 'step-paused'],
       ['no-return', 'no-return-withdrawn'],
     ]);
-    expect((await requireOperation(late.of, ID)).noReturn).toBeUndefined();
+    expect((await requireOperation(late.of, OPERATION_ID)).noReturn).toBeUndefined();
   });
 
   test('an operation whose end is only partly recorded makes no irreversible call', async () => {
-    const { of, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), overNow)));
+    const { of, aborts } = world(afterEntry((ledger) => ledger.put(ledger.abort(OPERATION_ID), overNow)));
     const { step, called } = mover();
     expect(await run(step, of)).toMatchObject({ status: 'stop' });
     expect([called, aborts()]).toEqual([[], ['no-return']]);
@@ -127,10 +128,14 @@ describe('races between recording a call and making it', () => {
     let isDone = false;
     const { of, aborts } = world((point, ledger) => {
       // The next append is the point of no return: everything before it was read.
-      if (isDone || point !== 'append' || ledger.streams.get(ledger.op(ID))?.at(-1)?.event.type !== 'step-acting')
+      if (
+        isDone ||
+        point !== 'append' ||
+        ledger.streams.get(ledger.op(OPERATION_ID))?.at(-1)?.event.type !== 'step-acting'
+      )
         return;
       isDone = true;
-      ledger.put(ledger.abort(ID), accepted);
+      ledger.put(ledger.abort(OPERATION_ID), accepted);
     });
     const { step, called } = mover();
     expect(await run(step, of)).toMatchObject({ status: 'stop' });
@@ -138,7 +143,7 @@ describe('races between recording a call and making it', () => {
   });
 
   test('an abort prevents both of two concurrent irreversible changes', async () => {
-    const { of } = world(afterEntry((ledger) => ledger.put(ledger.abort(ID), accepted)));
+    const { of } = world(afterEntry((ledger) => ledger.put(ledger.abort(OPERATION_ID), accepted)));
     const { step, called } = mover();
     const both: Step<null, string> = {
       ...step,
@@ -153,15 +158,15 @@ describe('races between recording a call and making it', () => {
 });
 
 describe('a refused call', () => {
-  const refused = () => mover({ ends: no('InvalidParameterValue') });
+  const refused = () => mover({ ends: clientError('InvalidParameterValue') });
   const open = ({ ledger }: Pick<ReturnType<typeof world>, 'ledger'>) =>
-    foldAbort((ledger.streams.get(ledger.abort(ID)) ?? []).map(({ event }) => event)).standingNoReturns.map(
+    foldAbort((ledger.streams.get(ledger.abort(OPERATION_ID)) ?? []).map(({ event }) => event)).standingNoReturns.map(
       ({ act }) => act,
     );
 
   test('a call is retried without pausing when AWS is only busy', async () => {
     const of = world();
-    const { step, called } = mover({ ends: no('ScalingActivityInProgressFault') });
+    const { step, called } = mover({ ends: clientError('ScalingActivityInProgressFault') });
     expect(await run(step, of.of)).toMatchObject({ status: 'again' });
     await run(step, of.of);
     expect([called.length, of.told(), open(of)]).toEqual([2, ['step-acting'], [CALL]]);
@@ -178,16 +183,16 @@ describe('a refused call', () => {
   test('a rejected call still blocks aborts if AWS accepted it from another invocation', async () => {
     const of = world(
       afterEntry((ledger) => {
-        ledger.put(ledger.op(ID), by({ act: CALL, noReturn: true }, 'step-acting'));
-        ledger.put(ledger.abort(ID), by({ act: CALL, how: 'called' }, 'no-return'));
-        ledger.put(ledger.op(ID), by({ act: CALL }, 'step-accepted'));
+        ledger.put(ledger.op(OPERATION_ID), by({ act: CALL, noReturn: true }, 'step-acting'));
+        ledger.put(ledger.abort(OPERATION_ID), by({ act: CALL, how: 'called' }, 'no-return'));
+        ledger.put(ledger.op(OPERATION_ID), by({ act: CALL }, 'step-accepted'));
       }),
     );
     await run(refused().step, of.of);
     expect(of.aborts()).toEqual(['no-return', 'no-return']);
     expect(open(of)).toEqual([CALL]);
     expect(of.told()).not.toContain('step-refused');
-    expect((await requireOperation(of.of, ID)).noReturn).toMatchObject({ act: CALL });
+    expect((await requireOperation(of.of, OPERATION_ID)).noReturn).toMatchObject({ act: CALL });
   });
   test('a rejected call does not withdraw a different call’s point of no return', async () => {
     const other = 'switchover of shop';
@@ -195,19 +200,19 @@ describe('a refused call', () => {
       by({ act: other, noReturn: true }, 'step-acting'),
       by({ act: other }, 'step-accepted'),
     ]);
-    of.ledger.put(of.ledger.abort(ID), by({ act: other, how: 'called' }, 'no-return'));
+    of.ledger.put(of.ledger.abort(OPERATION_ID), by({ act: other, how: 'called' }, 'no-return'));
     await run(refused().step, of.of);
     expect(open(of)).toEqual([other]);
   });
   test('a rejected call still blocks aborts if it was attempted before', async () => {
     const of = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
-    of.ledger.put(of.ledger.abort(ID), by({ act: CALL, how: 'called' }, 'no-return'));
+    of.ledger.put(of.ledger.abort(OPERATION_ID), by({ act: CALL, how: 'called' }, 'no-return'));
     await run(refused().step, of.of);
     expect([of.told(), open(of)]).toEqual([['step-paused'], [CALL]]);
   });
   test.each([2, 3])('a rejected call still blocks aborts if the SDK made %i attempts', async (attempts) => {
     const of = world();
-    await run(mover({ ends: no('InvalidParameterValue', attempts) }).step, of.of);
+    await run(mover({ ends: clientError('InvalidParameterValue', attempts) }).step, of.of);
     expect([of.told(), open(of)]).toEqual([['step-acting'], [CALL]]);
   });
 });
@@ -217,12 +222,12 @@ describe('repeated approval rounds', () => {
     ...mover().step,
     decide: () => ({ do: 'ask', why: 'another plan', plan, facts: from.facts }),
   });
-  const hash = hashPlan(from.plan, digest);
+  const hash = hashPlan(from.plan, hashText);
   const round = (nth: number, more: object = {}): NewEvent[] => [
     {
       type: 'approval-asked',
       by: 'muster',
-      data: { round: nth, planHash: hash, deadline: later(9_000), why: 'again', ...more, nonce: 'n' },
+      data: { round: nth, planHash: hash, deadline: timeAt(9_000), why: 'again', ...more, nonce: 'n' },
     },
     {
       type: 'approval-decided',
@@ -233,10 +238,10 @@ describe('repeated approval rounds', () => {
   const votes = ({ ledger }: ReturnType<typeof world>, ...rounds: number[]) => {
     for (const nth of rounds)
       for (const who of ['ana', 'bo'])
-        ledger.put(ledger.vote(ID), vote(who, 'approve', 61 + nth, from.plan, { round: nth }).event);
+        ledger.put(ledger.vote(OPERATION_ID), castVote(who, 'approve', 61 + nth, from.plan, { round: nth }).event);
   };
   const asked = (of: ReturnType<typeof world>) =>
-    (of.ledger.streams.get(of.ledger.op(ID)) ?? []).flatMap(({ event }) =>
+    (of.ledger.streams.get(of.ledger.op(OPERATION_ID)) ?? []).flatMap(({ event }) =>
       event.type === 'approval-asked' ? [event.data.round] : [],
     );
 
@@ -249,7 +254,7 @@ describe('repeated approval rounds', () => {
     votes(fourth, 2, 3);
     expect(await run(ask(), fourth.of)).toMatchObject({ status: 'stop' });
     expect([asked(fourth), fourth.told()]).toEqual([[1, 2, 3], ['step-done']]);
-    expect((await requireOperation(fourth.of, ID)).steps.get(STEP)).toMatchObject({
+    expect((await requireOperation(fourth.of, OPERATION_ID)).steps.get(STEP)).toMatchObject({
       outcome: 'failed',
     });
   });
@@ -265,7 +270,7 @@ describe('repeated approval rounds', () => {
     const of = world((point, ledger) => {
       if (isDone || point !== 'append' || other === undefined) return;
       isDone = true;
-      ledger.put(ledger.op(ID), other);
+      ledger.put(ledger.op(OPERATION_ID), other);
     });
     await run(ask(), of.of);
     expect([isDone, asked(of)]).toEqual([true, [1, 2]]);
@@ -279,7 +284,7 @@ describe('repeated approval rounds', () => {
         data: {
           round: 2,
           planHash: hash,
-          deadline: later(9_000),
+          deadline: timeAt(9_000),
           why: 'x',
           plan: other,
           facts: from.facts,
@@ -314,26 +319,26 @@ describe('concurrent writes of decisions, results and pauses', () => {
     };
   };
   const count = ({ ledger }: ReturnType<typeof world>, type: EventType) =>
-    (ledger.streams.get(ledger.op(ID)) ?? []).filter(({ event }) => event.type === type).length;
+    (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).filter(({ event }) => event.type === type).length;
 
   test('a step’s result is recorded only once when two invocations race', async () => {
     const done = by({ outcome: 'done', detail: 'by another' }, 'step-done');
-    const of = world(first((ledger) => ledger.put(ledger.op(ID), done)));
-    await finishStep(of.of, await requireOperation(of.of, ID), STEP, 'failed', 'by me');
+    const of = world(first((ledger) => ledger.put(ledger.op(OPERATION_ID), done)));
+    await finishStep(of.of, await requireOperation(of.of, OPERATION_ID), STEP, 'failed', 'by me');
     expect(count(of, 'step-done')).toBe(1);
-    expect((await requireOperation(of.of, ID)).steps.get(STEP)?.outcome).toBe('done');
+    expect((await requireOperation(of.of, OPERATION_ID)).steps.get(STEP)?.outcome).toBe('done');
   });
   test('an approval decision is recorded only once, and never after the operation has ended', async () => {
-    const ledger: MemoryLedger = memoryLedger({ now: () => later(70) });
+    const ledger: MemoryLedger = createMemoryLedger({ now: () => timeAt(70) });
     const of = world().of;
     const fresh = async (other: NewEvent | undefined) => {
       ledger.streams.clear();
-      for (const { event } of opening(from.plan, from.facts)) ledger.put(ledger.op(ID), event);
-      ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event);
-      const operation = await requireOperation({ ...of, ledger }, ID);
-      if (other !== undefined) ledger.put(ledger.op(ID), other);
+      for (const { event } of listRequestEvents(from.plan, from.facts)) ledger.put(ledger.op(OPERATION_ID), event);
+      ledger.put(ledger.vote(OPERATION_ID), castVote('bo', 'approve', 59, from.plan).event);
+      const operation = await requireOperation({ ...of, ledger }, OPERATION_ID);
+      if (other !== undefined) ledger.put(ledger.op(OPERATION_ID), other);
       await recordRoundIfDecided({ ...of, ledger }, operation);
-      return (ledger.streams.get(ledger.op(ID)) ?? []).slice(3).map(({ event }) => event.type);
+      return (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).slice(3).map(({ event }) => event.type);
     };
     expect(await fresh(undefined)).toEqual(['approval-decided']);
     expect(
@@ -348,22 +353,22 @@ describe('concurrent writes of decisions, results and pauses', () => {
 
   const pausedNow = async (more: readonly NewEvent[] = []) => {
     const of = world(undefined, more);
-    await pauseStep(of.of, await requireOperation(of.of, ID), STEP, 'why', Date.parse(later(120)));
+    await pauseStep(of.of, await requireOperation(of.of, OPERATION_ID), STEP, 'why', Date.parse(timeAt(120)));
     return of;
   };
   test('a pause is recorded with a four-hour deadline and a nonce', async () => {
     const of = await pausedNow();
-    expect(of.ledger.streams.get(of.ledger.op(ID))?.at(-1)?.event.data).toEqual({
+    expect(of.ledger.streams.get(of.ledger.op(OPERATION_ID))?.at(-1)?.event.data).toEqual({
       step: STEP,
       why: 'why',
-      deadline: later(120 + 14_400),
+      deadline: timeAt(120 + 14_400),
       nonce: 'n0nce',
     });
   });
   test.each(['retry', 'skip'] as const)('applying the `%s` decision twice ends a pause only once', async (choice) => {
     const of = await pausedNow();
-    const operation = await requireOperation(of.of, ID);
-    const pressed = { ...vote('bo', choice, 130, from.plan).event.data, at: later(130), reason: 'sure' };
+    const operation = await requireOperation(of.of, OPERATION_ID);
+    const pressed = { ...castVote('bo', choice, 130, from.plan).event.data, at: timeAt(130), reason: 'sure' };
     const verdict = { do: 'resume', choice, vote: pressed } as unknown as Parameters<typeof applyPauseVerdict>[0];
     await applyPauseVerdict(verdict, of.of, operation, STEP);
     await applyPauseVerdict(verdict, of.of, operation, STEP);
@@ -376,10 +381,13 @@ describe('concurrent writes of decisions, results and pauses', () => {
   });
   test('a decision about an earlier pause does not skip a step that has paused again', async () => {
     const of = await pausedNow();
-    const operation = await requireOperation(of.of, ID);
-    of.ledger.put(of.ledger.op(ID), by({ choice: 'retry', by: 'bo' }, 'step-resumed'));
-    of.ledger.put(of.ledger.op(ID), by({ why: 'another', deadline: later(15_000), nonce: 'another' }, 'step-paused'));
-    const pressed = { ...vote('bo', 'skip', 130, from.plan).event.data, at: later(130) };
+    const operation = await requireOperation(of.of, OPERATION_ID);
+    of.ledger.put(of.ledger.op(OPERATION_ID), by({ choice: 'retry', by: 'bo' }, 'step-resumed'));
+    of.ledger.put(
+      of.ledger.op(OPERATION_ID),
+      by({ why: 'another', deadline: timeAt(15_000), nonce: 'another' }, 'step-paused'),
+    );
+    const pressed = { ...castVote('bo', 'skip', 130, from.plan).event.data, at: timeAt(130) };
     await applyPauseVerdict(
       { do: 'resume', choice: 'skip', vote: pressed } as unknown as Parameters<typeof applyPauseVerdict>[0],
       of.of,

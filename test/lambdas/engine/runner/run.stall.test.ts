@@ -4,23 +4,23 @@ import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { ID, later, STANDBY, timed } from '../../../core/fixture.ts';
-import { ended } from '../../steps/fixture.ts';
-import { ledgerWith } from './ledger-with.ts';
+import { eventAt, OPERATION_ID, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { stepDone } from '../../steps/fixture.ts';
+import { setUpLedger } from './set-up-ledger.ts';
 
 const [step, by] = ['scale-out', 'step:scale-out'] as const;
-const WRITER_MOVED = ended('promote-database', 100, 'done');
-const ASKED = timed(
-  { type: 'step-paused', by, data: { step, why: 'asked', deadline: later(9_000), nonce: 'n', isStalled: true } },
+const WRITER_MOVED = stepDone('promote-database', 100, 'done');
+const ASKED = eventAt(
+  { type: 'step-paused', by, data: { step, why: 'asked', deadline: timeAt(9_000), nonce: 'n', isStalled: true } },
   220,
 );
 const STALLED: Decision = { do: 'wait', why: 'no capacity', isStalled: true };
 const CHANGE: Decision = { do: 'change', changes: [{ action: null, act: FAILOVER }], canStall: true };
 
 /** Makes one attempt at second 230, and returns the step's state. */
-async function attempt(events: readonly ReturnType<typeof timed>[], decision: Decision, more: Partial<Step> = {}) {
-  const { world } = ledgerWith(
-    [timed({ type: 'step-started', by, data: { step, region: STANDBY } }, 70), ...events],
+async function attempt(events: readonly ReturnType<typeof eventAt>[], decision: Decision, more: Partial<Step> = {}) {
+  const { world } = setUpLedger(
+    [eventAt({ type: 'step-started', by, data: { step, region: STANDBY } }, 70), ...events],
     230,
   );
   const base: Step = {
@@ -31,8 +31,8 @@ async function attempt(events: readonly ReturnType<typeof timed>[], decision: De
     decide: () => decision,
     perform: async () => undefined,
   };
-  await runStep({ ...base, ...more }, { operation: ID, step }, world);
-  return (await requireOperation(world, ID)).steps.get(step);
+  await runStep({ ...base, ...more }, { operation: OPERATION_ID, step }, world);
+  return (await requireOperation(world, OPERATION_ID)).steps.get(step);
 }
 
 test('a stalled step pauses two minutes after the writer has moved, with the reason for the wait or failure', async () => {
@@ -43,11 +43,11 @@ test('a stalled step pauses two minutes after the writer has moved, with the rea
 
 test.each([
   ['the writer has not moved', []],
-  ['the writer has just moved', [ended('promote-database', 120, 'done')]],
-  ['the stall is new', [WRITER_MOVED, timed({ type: 'step-looked', by, data: { step, says: 'no task yet' } }, 150)]],
+  ['the writer has just moved', [stepDone('promote-database', 120, 'done')]],
+  ['the stall is new', [WRITER_MOVED, eventAt({ type: 'step-looked', by, data: { step, says: 'no task yet' } }, 150)]],
   [
     'people have just chosen Retry',
-    [WRITER_MOVED, ASKED, timed({ type: 'step-resumed', by, data: { step, choice: 'retry', by } }, 225)],
+    [WRITER_MOVED, ASKED, eventAt({ type: 'step-resumed', by, data: { step, choice: 'retry', by } }, 225)],
   ],
 ])('a waiting step does not pause as stalled if %s', async (_, events) => {
   expect(await attempt(events, STALLED)).toMatchObject({

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { verifyApprovals } from '../../../../lambdas/engine/runner/verify-votes.ts';
-import { ID, later } from '../../../core/fixture.ts';
-import { no, silence } from '../../aws.ts';
+import { OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { clientError, timeoutError } from '../../aws.ts';
 import { by, STEP, world } from './races-world.ts';
 
 const NOTED = by({ note: { kind: 'approvals-not-verified' } }, 'step-noted');
@@ -16,7 +16,12 @@ async function verify(
 ) {
   const { of, ledger, told } = world(undefined, events);
   const deps = { ...of, ledger: { ...ledger, hasValidMac } };
-  const result = await verifyApprovals(deps, await requireOperation(of, ID), STEP, Date.parse(later(seconds)));
+  const result = await verifyApprovals(
+    deps,
+    await requireOperation(of, OPERATION_ID),
+    STEP,
+    Date.parse(timeAt(seconds)),
+  );
   return [result?.status, told()];
 }
 
@@ -33,7 +38,7 @@ test('approval verification ignores records that are unrelated to the approval',
 
 test('a step pauses if the signed records approve a different plan', async () => {
   const { of, told } = world();
-  const operation = { ...(await requireOperation(of, ID)), planHash: 'other' };
+  const operation = { ...(await requireOperation(of, OPERATION_ID)), planHash: 'other' };
   expect([(await verifyApprovals(of, operation, STEP, of.getNow_ms()))?.status, told()]).toEqual([
     'again',
     ['step-paused'],
@@ -41,20 +46,20 @@ test('a step pauses if the signed records approve a different plan', async () =>
 });
 
 test.each([
-  ['is silent for 59 s', silence(), [NOTED], 179, []],
-  ['is silent for 60 s', silence(), [NOTED], 180, ['step-paused']],
-  ['throttles', no('ThrottlingException'), [], 120, ['step-noted']],
-  ['refuses', no('DisabledException'), [], 120, ['step-paused']],
+  ['is silent for 59 s', timeoutError(), [NOTED], 179, []],
+  ['is silent for 60 s', timeoutError(), [NOTED], 180, ['step-paused']],
+  ['throttles', clientError('ThrottlingException'), [], 120, ['step-noted']],
+  ['refuses', clientError('DisabledException'), [], 120, ['step-paused']],
   [
     'failed only for another step',
-    silence(),
+    timeoutError(),
     [by({ ...NOTED.data, step: 'fence' }, 'step-noted')],
     180,
     ['step-noted'],
   ],
   [
     'fails after another note',
-    silence(),
+    timeoutError(),
     [by({ note: { kind: 'deletion-waits' } }, 'step-noted')],
     180,
     ['step-noted'],

@@ -8,10 +8,17 @@ import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step, StepChange } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
-import { config, ID, later, opening, planned, vote } from '../../../core/fixture.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  castVote,
+  listRequestEvents,
+  OPERATION_ID,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 
-const from = planned();
+const from = buildPlanAndFacts();
 const APPROVED = 'approval-decided';
 const CHANGES: readonly StepChange<string>[] = [{ action: 'x', act: FAILOVER, noReturn: true }];
 
@@ -38,14 +45,14 @@ interface Setting {
 }
 
 /** Asked, voted on and decided by the runner itself, 60 s after the draft. */
-async function decided({ votes = [vote('bo', 'approve', 59, from.plan).event], isGenuine }: Setting = {}) {
+async function decided({ votes = [castVote('bo', 'approve', 59, from.plan).event], isGenuine }: Setting = {}) {
   let seconds = 0;
-  const now = (): string => later(seconds);
-  const ledger = memoryLedger({ now, ...(isGenuine === undefined ? {} : { isGenuine }) });
-  for (const { event } of opening(from.plan, from.facts)) ledger.put(ledger.op(ID), event);
-  for (const event of votes) ledger.put(ledger.vote(ID), event);
+  const now = (): string => timeAt(seconds);
+  const ledger = createMemoryLedger({ now, ...(isGenuine === undefined ? {} : { isGenuine }) });
+  for (const { event } of listRequestEvents(from.plan, from.facts)) ledger.put(ledger.op(OPERATION_ID), event);
+  for (const event of votes) ledger.put(ledger.vote(OPERATION_ID), event);
   const world = {
-    config: config(),
+    config: buildTestConfig(),
     environment: ENVIRONMENT,
     ledger,
     getNow_ms: () => Date.parse(now()),
@@ -54,9 +61,9 @@ async function decided({ votes = [vote('bo', 'approve', 59, from.plan).event], i
   seconds = 60;
   const run = async (at_s: number, of = mover()) => {
     seconds = at_s;
-    const before = ledger.streams.get(ledger.op(ID))?.length ?? 0;
-    const result = await runStep(of.step, { operation: ID, step: definition.id }, world);
-    const said = (ledger.streams.get(ledger.op(ID)) ?? []).slice(before).map(({ event }) => event);
+    const before = ledger.streams.get(ledger.op(OPERATION_ID))?.length ?? 0;
+    const result = await runStep(of.step, { operation: OPERATION_ID, step: definition.id }, world);
+    const said = (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).slice(before).map(({ event }) => event);
     const paused = said.flatMap((event) => (event.type === 'step-paused' ? [event.data.why] : []));
     return { result, called: of.called, said: said.map(({ type }) => type), paused };
   };
@@ -84,12 +91,12 @@ test('an irreversible call is made if every vote of the quorum was signed', asyn
 
 test('a forged vote pauses the step before any irreversible call', async () => {
   const { ledger, run } = await decided({ votes: [] });
-  ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, 'of a forger');
+  ledger.put(ledger.vote(OPERATION_ID), castVote('bo', 'approve', 59, from.plan).event, 'of a forger');
   const { called, said, paused } = await run(70);
   expect(called).toEqual([]);
   expect(said).toEqual([APPROVED, 'step-started', 'step-paused']);
   expect(paused[0]).toMatch(/vote#us-west-2#.*event 1.*npx --no-install muster ledger verify/);
-  expect(of(ledger, ledger.abort(ID))).toEqual([]);
+  expect(of(ledger, ledger.abort(OPERATION_ID))).toEqual([]);
 });
 
 test.each([
@@ -97,18 +104,18 @@ test.each([
   ['forged', 'of a forger', 'stop'],
 ])('a step that the ledger shows as done still verifies a %s vote', async (_, key, status) => {
   const { ledger, run } = await decided({ votes: [] });
-  ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, key);
+  ledger.put(ledger.vote(OPERATION_ID), castVote('bo', 'approve', 59, from.plan).event, key);
   const data = { step: definition.id, outcome: 'done', detail: '' } as const;
-  ledger.put(ledger.op(ID), { type: 'step-done', by: 'muster', data }, key);
+  ledger.put(ledger.op(OPERATION_ID), { type: 'step-done', by: 'muster', data }, key);
   const { step, called } = mover();
   expect((await run(70, { step: { ...step, needsVerifiedVotes: true }, called })).result.status).toBe(status);
 });
 
 test('Retry pauses the step again while a vote is still forged', async () => {
   const { ledger, run } = await decided({ votes: [] });
-  ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, 'of a forger');
+  ledger.put(ledger.vote(OPERATION_ID), castVote('bo', 'approve', 59, from.plan).event, 'of a forger');
   await run(70);
-  ledger.put(ledger.vote(ID), vote('chen', 'retry', 80, from.plan, { step: 'promote-database' }).event);
+  ledger.put(ledger.vote(OPERATION_ID), castVote('chen', 'retry', 80, from.plan, { step: 'promote-database' }).event);
   expect((await run(81)).said).toEqual(['step-resumed']);
   const again = await run(82);
   expect([again.called, again.said]).toEqual([[], ['step-paused']]);
@@ -118,7 +125,7 @@ test.each<[string, (ledger: MemoryLedger) => void, RegExp]>([
   [
     'who asked, whose request is one of the votes',
     (ledger) =>
-      rewrite(ledger, ledger.op(ID), 1, ({ data }) => ({
+      rewrite(ledger, ledger.op(OPERATION_ID), 1, ({ data }) => ({
         data: { ...data, requester: 'chen', requesterSlack: 'U0CHEN' },
       })),
     /op#us-west-2#.*event 1/,
@@ -126,30 +133,33 @@ test.each<[string, (ledger: MemoryLedger) => void, RegExp]>([
   [
     'whose vote it was',
     (ledger) =>
-      rewrite(ledger, ledger.vote(ID), 1, ({ data }) => ({ data: { ...data, identity: 'chen', slackUser: 'U0CHEN' } })),
+      rewrite(ledger, ledger.vote(OPERATION_ID), 1, ({ data }) => ({
+        data: { ...data, identity: 'chen', slackUser: 'U0CHEN' },
+      })),
     /vote#us-west-2#.*event 1/,
   ],
   [
     'the head of the votes in the decision',
-    (ledger) => rewrite(ledger, ledger.op(ID), 4, ({ data }) => ({ data: { ...data, votes: { seq: 0, mac: '' } } })),
+    (ledger) =>
+      rewrite(ledger, ledger.op(OPERATION_ID), 4, ({ data }) => ({ data: { ...data, votes: { seq: 0, mac: '' } } })),
     /op#us-west-2#.*event 4/,
   ],
   [
     'the end of the votes, cut off',
-    (ledger) => ledger.streams.set(ledger.vote(ID), of(ledger, ledger.vote(ID)).slice(0, -1)),
+    (ledger) => ledger.streams.set(ledger.vote(OPERATION_ID), of(ledger, ledger.vote(OPERATION_ID)).slice(0, -1)),
     /vote 3.*round 1/,
   ],
   [
     'a vote in the middle, cut out',
-    (ledger) => ledger.streams.set(ledger.vote(ID), of(ledger, ledger.vote(ID)).toSpliced(1, 1)),
+    (ledger) => ledger.streams.set(ledger.vote(OPERATION_ID), of(ledger, ledger.vote(OPERATION_ID)).toSpliced(1, 1)),
     /event 2/,
   ],
 ])('a record that was altered after signing blocks the irreversible call: %s', async (_, change, says) => {
-  const refused = (seconds: number) => vote('bo', 'retry', seconds, from.plan, { accepted: false }).event;
-  const votes = [vote('bo', 'approve', 58, from.plan).event, refused(59), refused(60)];
+  const refused = (seconds: number) => castVote('bo', 'retry', seconds, from.plan, { accepted: false }).event;
+  const votes = [castVote('bo', 'approve', 58, from.plan).event, refused(59), refused(60)];
   const { ledger, world, run } = await decided({ votes });
   const { loadOperation } = await import('../../../../lambdas/engine/ledger.ts');
-  const operation = await loadOperation(ledger, ID);
+  const operation = await loadOperation(ledger, OPERATION_ID);
   if (operation === undefined) throw new Error('nothing was drafted');
   await recordRoundIfDecided(world, operation);
   change(ledger);
@@ -194,7 +204,10 @@ test('a change that can be undone needs no answer from KMS', async () => {
 test('the decision names the newest vote, so that a truncated vote stream is detected', async () => {
   const { ledger, run } = await decided();
   await run(70);
-  const event = of(ledger, ledger.op(ID)).find(({ event: { type } }) => type === APPROVED)?.event;
-  expect(event?.data).toMatchObject({ decision: 'approved', votes: getStreamHead(of(ledger, ledger.vote(ID))) });
-  expect(of(ledger, ledger.vote(ID))).toHaveLength(1);
+  const event = of(ledger, ledger.op(OPERATION_ID)).find(({ event: { type } }) => type === APPROVED)?.event;
+  expect(event?.data).toMatchObject({
+    decision: 'approved',
+    votes: getStreamHead(of(ledger, ledger.vote(OPERATION_ID))),
+  });
+  expect(of(ledger, ledger.vote(OPERATION_ID))).toHaveLength(1);
 });

@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { STREAM_KINDS } from '../../../../core/base/streams.ts';
 import { listAllTruncations } from '../../../../lambdas/features/archive/truncation.ts';
 import { fakeAws } from '../../aws.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
 
 test.each([...STREAM_KINDS.map((kind) => `${kind}#us-west-2#gone`), 'watch#us-west-2#gone/page'])(
   'the daily archive check finds that %s is lost',
   async (stream) => {
-    const ledger = memoryLedger({ now: () => '2026-11-20T03:00:00.000Z' });
+    const ledger = createMemoryLedger({ now: () => '2026-11-20T03:00:00.000Z' });
     const folder = `${stream.replaceAll('#', '/')}/`;
     fakeAws({
       ListObjectsV2: ({ Prefix, Delimiter }: { Prefix: string; Delimiter?: string }) => {

@@ -7,37 +7,47 @@ import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { createTerms } from '../../../../core/engine/approvals/terms.ts';
 import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import type { RecordedPlacement } from '../../../../core/engine/watch/placement-history.ts';
-import { config, HOME, ID, later, opening, planned, STANDBY, shop, timed } from '../../../core/fixture.ts';
-import { type Call, inputsOf } from '../../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
-import { connect, net } from '../../web.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  eventAt,
+  getShop,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { type FakeAwsCall, listInputs } from '../../aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
 
-export type Timed = ReturnType<typeof timed>;
+export type Timed = ReturnType<typeof eventAt>;
 
 export const armedConfig = (change: object = {}): Config =>
-  config(({ applications: { shop: app } }) => {
+  buildTestConfig(({ applications: { shop: app } }) => {
     Object.assign(app, { armed: {}, traffic: { ...(app['traffic'] as object), homeCheckId: 'home' } }, change);
   });
 export const CONFIG = armedConfig();
-export const APP = shop(CONFIG);
+export const APP = getShop(CONFIG);
 const TERMS = createTerms(CONFIG, 'promote', 'shop');
-export const PLANNED = planned('lost', {
+export const PLANNED = buildPlanAndFacts('lost', {
   terms: TERMS,
-  topology: { since: { outage: later(-9), homeLost: later(-9) } },
+  topology: { since: { outage: timeAt(-9), homeLost: timeAt(-9) } },
 });
 
 export const event = <T extends NewEvent['type']>(
   type: T,
   data: Extract<NewEvent, { type: T }>['data'],
   at_s: number,
-): Timed => timed({ type, by: 'muster', data } as NewEvent, at_s);
+): Timed => eventAt({ type, by: 'muster', data } as NewEvent, at_s);
 
 export const requestBy = (requester: string): readonly Timed[] =>
-  opening(PLANNED.plan, PLANNED.facts, requester, TERMS);
+  listRequestEvents(PLANNED.plan, PLANNED.facts, requester, TERMS);
 /** Muster has asked at second 6. */
 export const REQUESTED = [...requestBy(MUSTER_IDENTITY), event('approval-waiting', { round: 1, token: 'token' }, 6)];
 /** Its veto window ends at second 70. */
-export const ANNOUNCED = [...REQUESTED, event('armed-announced', { via: 'page', at: later(7) }, 7)];
+export const ANNOUNCED = [...REQUESTED, event('armed-announced', { via: 'page', at: timeAt(7) }, 7)];
 export const APPROVED = [
   ...ANNOUNCED,
   event('approval-decided', { round: 1, decision: 'approved', by: [MUSTER_IDENTITY], votes: { seq: 0, mac: '' } }, 71),
@@ -45,25 +55,25 @@ export const APPROVED = [
 
 /** A check of the watch: home has been silent since second -100, and Route 53 has moved the users. */
 export function silentCheck(at_s: number): RecordedPlacement {
-  const at = later(at_s);
+  const at = timeAt(at_s);
   const home = {
     frontDoor: { ...known({ result: 'silent' as const, detail: '' }), at },
     services: { web: { ...unknown('', 'silent'), at } },
     workers: {},
   };
   const placement = { at, dns: { ...known([STANDBY]), at }, users: { ...unknown(''), at }, regions: { [HOME]: home } };
-  return { placement, lostSince: { [HOME]: later(-100) }, routedWhileUp: [HOME] };
+  return { placement, lostSince: { [HOME]: timeAt(-100) }, routedWhileUp: [HOME] };
 }
 
 /** The ledger of a ready application whose home is lost, at this second. `events` are those of the operation `ID`. */
 export function createWorld(now_s: number, events: readonly Timed[] = [], of = CONFIG) {
-  const ledger = memoryLedger({ now: () => new Date().toISOString() });
+  const ledger = createMemoryLedger({ now: () => new Date().toISOString() });
   const put = (stream: Stream, ...all: readonly Timed[]): void => {
     for (const one of all) {
       vi.setSystemTime(one.at);
       ledger.put(stream, one.event);
     }
-    vi.setSystemTime(later(now_s));
+    vi.setSystemTime(timeAt(now_s));
   };
   const start = (id: string, all: readonly Timed[]): void => {
     put(ledger.app('shop'), event('operation-started', { operation: id, by: 'muster' }, 0));
@@ -73,7 +83,7 @@ export function createWorld(now_s: number, events: readonly Timed[] = [], of = C
     put(ledger.placement('shop'), event('placement-observed', silentCheck(now_s - ago_s), now_s - ago_s));
   put(ledger.ready('shop'), event('readiness-changed', { state: { passed: ['ttl'], findings: [], told: [] } }, -9_000));
   put(ledger.ready(READINESS_RUNS_KEY), event('readiness-looked', { applications: 1, calls: 1, took_s: 1 }, -600));
-  if (events.length > 0) start(ID, events);
+  if (events.length > 0) start(OPERATION_ID, events);
   const read = (stream: Stream) => (ledger.streams.get(stream) ?? []).map((record) => record.event);
   const deps = { config: of, environment: ENVIRONMENT, ledger, getNow_ms: () => Date.now(), createNonce: () => 'n' };
   return { ...deps, put, start, read };
@@ -88,14 +98,14 @@ export function useLostHome(): void {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout', 'setImmediate'] });
     for (const level of ['log', 'error'] as const) vi.spyOn(console, level).mockImplementation(() => undefined);
-    net.resolve = (_, name) => [name === APP.traffic.home.target ? HOME_IP : STANDBY_IP];
-    net.ask = ({ host }) => (host === HOME_IP ? new Error('connect ETIMEDOUT') : { status: 200 });
-    connect();
+    fakeNetwork.resolve = (_, name) => [name === APP.traffic.home.target ? HOME_IP : STANDBY_IP];
+    fakeNetwork.ask = ({ host }) => (host === HOME_IP ? new Error('connect ETIMEDOUT') : { status: 200 });
+    stubNetwork();
   });
   afterEach(() => {
     vi.useRealTimers();
     vi.restoreAllMocks();
-    Object.assign(net, { resolve: () => undefined, ask: () => ({ status: 200 }) });
+    Object.assign(fakeNetwork, { resolve: () => undefined, ask: () => ({ status: 200 }) });
   });
 }
 
@@ -110,8 +120,8 @@ export async function finish<T>(work: Promise<T>): Promise<T> {
 }
 
 /** The calls of Muster's own functions: name, type of invocation, payload. */
-export const listInvocations = (calls: readonly Call[]): unknown[][] =>
-  inputsOf(calls, 'Invoke').map(({ FunctionName, InvocationType, Payload }) => [
+export const listInvocations = (calls: readonly FakeAwsCall[]): unknown[][] =>
+  listInputs(calls, 'Invoke').map(({ FunctionName, InvocationType, Payload }) => [
     FunctionName,
     InvocationType,
     JSON.parse(String(Payload)),

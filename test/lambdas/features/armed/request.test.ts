@@ -1,28 +1,28 @@
 import { expect, test } from 'vitest';
 import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
 import { requestArmedPromote } from '../../../../lambdas/features/armed/request.ts';
-import { config, HOME, ID, later, STANDBY } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { type Answer, fakeAws, inputsOf, no, silence } from '../../aws.ts';
-import { net } from '../../web.ts';
+import { buildTestConfig, HOME, OPERATION_ID, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../../aws.ts';
+import { fakeNetwork } from '../../web.ts';
 import { armedConfig, createWorld, event, finish, requestBy, type Timed, useLostHome, type World } from './fixture.ts';
 
 useLostHome();
 
 const NO_DATABASE = armedConfig({ database: { kind: 'none' } });
-const DISARMED = config();
+const DISARMED = buildTestConfig();
 const LOCK = event('lock-set', { reason: 'a migration', command: 'c' }, 0);
-const hold = (why: string, says: string) => ({ does: 'hold', why, says: naming(says) });
+const hold = (why: string, says: string) => ({ does: 'hold', why, says: textContaining(says) });
 
-async function request(world: World, application = 'shop', answers: Record<string, Answer> = {}) {
+async function request(world: World, application = 'shop', answers: Record<string, FakeAwsAnswer> = {}) {
   const calls = fakeAws({
     DescribeServices: (_: never, { region }) =>
-      region === HOME ? silence() : { services: [{ status: 'ACTIVE', desiredCount: 1, runningCount: 1 }] },
+      region === HOME ? timeoutError() : { services: [{ status: 'ACTIVE', desiredCount: 1, runningCount: 1 }] },
     StartExecution: {},
     ...answers,
   });
   const decision = await finish(requestArmedPromote(world, application));
-  return { decision, calls, started: inputsOf(calls, 'StartExecution').map(({ name }) => String(name)) };
+  return { decision, calls, started: listInputs(calls, 'StartExecution').map(({ name }) => String(name)) };
 }
 
 test('automatic failover requests a forced promote as Muster without casting a vote', async () => {
@@ -44,14 +44,14 @@ test('automatic failover requests a forced promote as Muster without casting a v
 });
 
 test('automatic failover does not start if the home region answers a final health probe', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   expect(await request(createWorld(0, [], NO_DATABASE))).toMatchObject({ decision: { does: 'hold' }, started: [] });
 });
 
 test('automatic failover does not start if the application is locked during planning', async () => {
   const world = createWorld(0, [], NO_DATABASE);
-  const { ask } = net;
-  net.ask = (sent) => {
+  const { ask } = fakeNetwork;
+  fakeNetwork.ask = (sent) => {
     world.ledger.put(world.ledger.lock('shop'), LOCK.event);
     return ask(sent);
   };
@@ -87,16 +87,16 @@ test('the limit of one automatic failover in 24 hours applies despite many newer
   const expired = (requester: string, at_s: number): Timed[] =>
     [...requestBy(requester), event('operation-ended', { outcome: 'expired', why: '' }, 0)].map((one) => ({
       ...one,
-      at: later(at_s),
+      at: timeAt(at_s),
     }));
   const world = createWorld(0, expired(MUSTER_IDENTITY, -86_399));
-  for (const nth of [1, 2, 3, 4, 5]) world.start(`${ID.slice(0, -1)}${nth}`, expired('ana', -86_000));
+  for (const nth of [1, 2, 3, 4, 5]) world.start(`${OPERATION_ID.slice(0, -1)}${nth}`, expired('ana', -86_000));
   expect(await request(world)).toMatchObject({ decision: hold('used', '24 hours'), calls: [] });
 });
 
 test.each<[string, 'lock' | 'app', (world: World) => void]>([
   ['locked', 'lock', ({ ledger }) => ledger.put(ledger.lock('shop'), LOCK.event)],
-  ['busy', 'app', (world) => world.start(ID, requestBy('ana'))],
+  ['busy', 'app', (world) => world.start(OPERATION_ID, requestBy('ana'))],
 ])('automatic failover backs off as `%s` when it loses a race with an operator', async (why, stream, act) => {
   const world = createWorld(0, [], NO_DATABASE);
   const append: World['ledger']['append'] = (name, ...rest) => {
@@ -110,7 +110,7 @@ test.each<[string, 'lock' | 'app', (world: World) => void]>([
 });
 
 test('automatic failover does not report a move if the state machine is not running', async () => {
-  const answers = { StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } };
+  const answers = { StartExecution: clientError('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } };
   const { decision } = await request(createWorld(0, [], NO_DATABASE), 'shop', answers);
   expect(decision).toEqual(hold('needs-people', 'already over'));
 });

@@ -3,8 +3,8 @@ import type { Config } from '../../../../core/base/config/schema.ts';
 import { findConfigContradictions } from '../../../../core/config/rules.ts';
 import type { Availability } from '../../../../core/features/watch/availability.ts';
 import { queryCost } from '../../../../lambdas/features/cost/cost.ts';
-import { config } from '../../../core/fixture.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import { buildTestConfig } from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 
 const OUTAGE = { annualRevenue: 8_760_000, incidentHours: 4 };
 const STANDBY = {
@@ -22,14 +22,14 @@ beforeEach(() => {
 });
 
 function withFigures(figures: object): Config {
-  const base = config();
+  const base = buildTestConfig();
   const { shop } = base.applications;
   if (shop === undefined) throw new Error('there is shop');
   return { ...base, applications: { shop: { ...shop, cost: figures } } } as Config;
 }
 
 function seen(service: Availability, since: string): MemoryLedger {
-  const ledger = memoryLedger({ now: () => since });
+  const ledger = createMemoryLedger({ now: () => since });
   const data = { service, was: 'served' as const, since, fails: [], works: [], looked: '' };
   ledger.put(ledger.watch('shop'), { type: 'service-changed', by: 'muster', data });
   return ledger;

@@ -15,23 +15,23 @@ import { recordDeployedNames } from '../../../../lambdas/features/deploy-check/d
 import { FAILOVER } from '../../../core/acts.ts';
 import {
   approvedOperation,
-  config,
+  buildPlanAndFacts,
+  buildTestConfig,
+  eventAt,
+  getShop,
   HOME,
-  ID,
-  later,
-  opening,
-  planned,
+  listRequestEvents,
+  OPERATION_ID,
   STANDBY,
-  START,
-  shop,
-  timed,
+  START_TIME,
+  timeAt,
 } from '../../../core/fixture.ts';
 import { withObserveMode, withObserveOnly } from '../../../sim/observe-only.ts';
 import { fakeAws } from '../../aws.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
-import { acted } from '../../steps/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
+import { stepActing } from '../../steps/fixture.ts';
 
-const CONFIG = config();
+const CONFIG = buildTestConfig();
 
 let ledger: MemoryLedger;
 /** The operations whose executions run, as Step Functions lists them. */
@@ -43,7 +43,7 @@ let receiver: object;
 beforeEach(() => {
   receiver = { Environment: { Variables: {} } };
   closed = [];
-  ledger = memoryLedger({ now: () => START });
+  ledger = createMemoryLedger({ now: () => START_TIME });
   running = [];
   fakeAws({
     GetFunctionConfiguration: () => receiver,
@@ -53,23 +53,29 @@ beforeEach(() => {
         : {
             executions: [...running, ...(statusFilter === undefined ? closed : [])]
               .filter((id) => stateMachineArn.endsWith(`-${parseOperationKind(id)}`))
-              .map((name) => ({ name, startDate: new Date(later(-60)) })),
+              .map((name) => ({ name, startDate: new Date(timeAt(-60)) })),
           },
   });
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
 });
 afterEach(() => void vi.restoreAllMocks());
 
-const { plan, facts } = planned();
+const { plan, facts } = buildPlanAndFacts();
 const ended: NewEvent = { type: 'operation-ended', by: 'step:close', data: { outcome: 'aborted', why: '' } };
 /** Asked for, with the application's lock. */
 function begun(...more: readonly NewEvent[]): void {
-  for (const event of [...opening(plan, facts).map((one) => one.event), ...more]) ledger.put(ledger.op(ID), event);
+  for (const event of [...listRequestEvents(plan, facts).map((one) => one.event), ...more])
+    ledger.put(ledger.op(OPERATION_ID), event);
 }
 const locked = (): void => {
-  ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
+  ledger.put(ledger.app('shop'), {
+    type: 'operation-started',
+    by: 'ana',
+    data: { operation: OPERATION_ID, by: 'ana' },
+  });
 };
-const eventsOf = (): readonly string[] => (ledger.streams.get(ledger.op(ID)) ?? []).map(({ event }) => event.type);
+const eventsOf = (): readonly string[] =>
+  (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).map(({ event }) => event.type);
 
 interface Asked {
   readonly override?: string;
@@ -108,7 +114,7 @@ describe('a deployment', () => {
     begun();
     expect(await asked()).toMatchObject({
       Status: 'FAILED',
-      Reason: expect.stringMatching(new RegExp(`23:14 UTC.*/dr status shop.*deployDuringOperation=${ID}$`)),
+      Reason: expect.stringMatching(new RegExp(`23:14 UTC.*/dr status shop.*deployDuringOperation=${OPERATION_ID}$`)),
     });
   });
 
@@ -121,7 +127,7 @@ describe('a deployment', () => {
 
   test('a deployment is refused while a state machine execution is running', async () => {
     begun();
-    running = [ID];
+    running = [OPERATION_ID];
     expect(await asked()).toMatchObject({ Status: 'FAILED' });
   });
 
@@ -132,7 +138,9 @@ describe('a deployment', () => {
       expect(await asked({ override: other })).toMatchObject({ Status: 'FAILED' });
     }
     expect(eventsOf()).not.toContain('deploy-forced');
-    expect(await asked({ override: `promote-blog-20261120-2200-0000, ${ID}` })).toMatchObject({ Status: 'SUCCESS' });
+    expect(await asked({ override: `promote-blog-20261120-2200-0000, ${OPERATION_ID}` })).toMatchObject({
+      Status: 'SUCCESS',
+    });
     expect(eventsOf().at(-1)).toBe('deploy-forced');
   });
 
@@ -150,7 +158,7 @@ describe('a deployment', () => {
       name: 'ResourceNotFoundException',
       $metadata: { httpStatusCode: 400 },
     });
-    const of = memoryLedger({ now: () => START, at: () => Promise.reject(missing) });
+    const of = createMemoryLedger({ now: () => START_TIME, at: () => Promise.reject(missing) });
     expect(await asked({ of })).toMatchObject({ Status: 'SUCCESS' });
   });
 
@@ -172,8 +180,8 @@ describe('a deployment', () => {
 
   test('a deployment is refused when the check cannot read the running operations', async () => {
     const down = Object.assign(new Error('no'), { name: 'InternalServerError', $metadata: { httpStatusCode: 500 } });
-    const of = memoryLedger({ now: () => later(0), at: () => Promise.reject(down) });
-    expect(await asked({ override: ID, of })).toMatchObject({
+    const of = createMemoryLedger({ now: () => timeAt(0), at: () => Promise.reject(down) });
+    expect(await asked({ override: OPERATION_ID, of })).toMatchObject({
       Reason: expect.stringMatching(/deployDuringOperation=unchecked$/),
     });
     running = down;
@@ -182,7 +190,7 @@ describe('a deployment', () => {
 });
 
 describe('a deployment that renames an application', () => {
-  const RENAMED: Config = { ...CONFIG, applications: { store: shop() } };
+  const RENAMED: Config = { ...CONFIG, applications: { store: getShop() } };
   const succeeded: NewEvent = { type: 'operation-ended', by: 'step:close', data: { outcome: 'succeeded', why: '' } };
   const REFUSED = { Status: 'FAILED', Reason: expect.stringMatching(/no longer has shop.*\/dr failback shop/) };
   const recordNames = (config: Config) =>
@@ -191,7 +199,7 @@ describe('a deployment that renames an application', () => {
 
   test('renaming a promoted application is refused, even without a record of the deployed names', async () => {
     begun(succeeded);
-    closed = [ID];
+    closed = [OPERATION_ID];
     expect(await asked({ config: RENAMED })).toMatchObject(REFUSED);
     expect(await asked()).toMatchObject({ Status: 'SUCCESS' });
   });
@@ -206,25 +214,25 @@ describe('a deployment that renames an application', () => {
 
   test('renaming an application is allowed after a promote that moved nothing', async () => {
     begun(ended);
-    closed = [ID];
+    closed = [OPERATION_ID];
     expect(await asked({ config: RENAMED })).toMatchObject({ Status: 'SUCCESS' });
   });
 
   test('renaming a promoted application needs the `forget:` override once', async () => {
     begun(succeeded);
-    closed = [ID];
-    expect(await asked({ config: RENAMED, override: ID })).toMatchObject(REFUSED);
-    expect(await asked({ config: RENAMED, override: `forget:${ID}` })).toMatchObject({ Status: 'SUCCESS' });
+    closed = [OPERATION_ID];
+    expect(await asked({ config: RENAMED, override: OPERATION_ID })).toMatchObject(REFUSED);
+    expect(await asked({ config: RENAMED, override: `forget:${OPERATION_ID}` })).toMatchObject({ Status: 'SUCCESS' });
     await recordNames(RENAMED);
     expect(await asked({ config: RENAMED })).toMatchObject({ Status: 'SUCCESS' });
   });
 
-  const moved = [acted('promote-database', FAILOVER, 100, undefined, true), timed(succeeded, 200)];
+  const moved = [stepActing('promote-database', FAILOVER, 100, undefined, true), eventAt(succeeded, 200)];
   const promote = approvedOperation(moved);
   const liftFence = (cause: 'said-so' | 'home-writes') =>
     approvedOperation([
       ...moved,
-      timed({ type: 'fence-lifted', by: 'muster', data: { cause, why: '', restores: true } }, 300),
+      eventAt({ type: 'fence-lifted', by: 'muster', data: { cause, why: '', restores: true } }, 300),
     ]);
   const failback = { ...promote, plan: { ...plan, kind: 'failback', from: STANDBY, to: HOME } } as const;
   const rotation = { region: STANDBY, healthCheckId: 'check', isOut: true };
@@ -235,11 +243,11 @@ describe('a deployment that renames an application', () => {
     ['a move whose fence people have lifted', liftFence('said-so'), undefined, 'forget that move'],
     ['a fence of the standby', failback, undefined, 'us-west-2 is fenced'],
     ['a take-out', takeOut, undefined, '/dr put-back shop'],
-    ['a fence of a former home', promote, { ...shop(), home: 'eu-west-1' }, 'changes the home of shop'],
+    ['a fence of a former home', promote, { ...getShop(), home: 'eu-west-1' }, 'changes the home of shop'],
     [
       'a fence in a former account',
       promote,
-      { ...shop(), account: { id: '444455556666', externalId: 'x' } },
+      { ...getShop(), account: { id: '444455556666', externalId: 'x' } },
       'changes the account',
     ],
   ])('detects a configuration change that would lose track of %s', (_, operation, newApp, why) => {
@@ -255,7 +263,7 @@ describe('a deployment that renames an application', () => {
 });
 
 describe('a deployment that lowers the mode', () => {
-  const inMode = (mode: Mode): Config => ({ ...CONFIG, applications: { shop: { ...shop(), mode } } });
+  const inMode = (mode: Mode): Config => ({ ...CONFIG, applications: { shop: { ...getShop(), mode } } });
   const succeeded: NewEvent = { type: 'operation-ended', by: 'step:close', data: { outcome: 'succeeded', why: '' } };
   const [PASSED, REFUSED] = [{ Status: 'SUCCESS' }, { Status: 'FAILED' }];
 
@@ -263,10 +271,10 @@ describe('a deployment that lowers the mode', () => {
     locked();
     begun(succeeded);
     expect(await asked({ config: inMode('drill') })).toMatchObject({
-      Reason: expect.stringMatching(`shop is away.*mode: drill.*deployDuringOperation=${ID}$`),
+      Reason: expect.stringMatching(`shop is away.*mode: drill.*deployDuringOperation=${OPERATION_ID}$`),
     });
     expect(eventsOf()).not.toContain('mode-deployed');
-    expect(await asked({ config: inMode('drill'), override: ID })).toMatchObject(PASSED);
+    expect(await asked({ config: inMode('drill'), override: OPERATION_ID })).toMatchObject(PASSED);
     expect(await asked({ config: inMode('observe') })).toMatchObject(PASSED);
     expect(await asked()).toMatchObject(PASSED);
     expect(await asked({ config: inMode('observe') })).toMatchObject(REFUSED);
@@ -278,7 +286,7 @@ describe('a deployment that lowers the mode', () => {
   ] as const)('a deployment that lowers the mode %s', async (_, modeAtCleanUp, answer) => {
     locked();
     begun(succeeded);
-    await asked({ config: inMode('observe'), override: ID });
+    await asked({ config: inMode('observe'), override: OPERATION_ID });
     expect(await asked({ config: inMode(modeAtCleanUp), type: 'Delete' })).toMatchObject(PASSED);
     expect(await asked({ config: inMode('observe') })).toMatchObject(answer);
   });
@@ -286,10 +294,12 @@ describe('a deployment that lowers the mode', () => {
   test('lowering the mode during an operation also needs the `forget:` override', async () => {
     locked();
     begun();
-    expect(await asked({ config: inMode('observe'), override: ID })).toMatchObject({
-      Reason: expect.stringMatching(`running promote.*=${ID},forget:${ID}$`),
+    expect(await asked({ config: inMode('observe'), override: OPERATION_ID })).toMatchObject({
+      Reason: expect.stringMatching(`running promote.*=${OPERATION_ID},forget:${OPERATION_ID}$`),
     });
-    expect(await asked({ config: inMode('observe'), override: `${ID},forget:${ID}` })).toMatchObject(PASSED);
+    expect(
+      await asked({ config: inMode('observe'), override: `${OPERATION_ID},forget:${OPERATION_ID}` }),
+    ).toMatchObject(PASSED);
   });
 
   test('any mode can be deployed when the ledger has no operation', async () => {
@@ -297,7 +307,7 @@ describe('a deployment that lowers the mode', () => {
       expect(await asked({ config: inMode(mode) })).toMatchObject(PASSED);
   });
 
-  const moved = [acted('promote-database', FAILOVER, 100, undefined, true), timed(succeeded, 200)];
+  const moved = [stepActing('promote-database', FAILOVER, 100, undefined, true), eventAt(succeeded, 200)];
   const promote = approvedOperation(moved);
   const replan = (operation: Operation, change: Partial<Plan>): Operation => ({
     ...operation,
@@ -312,22 +322,22 @@ describe('a deployment that lowers the mode', () => {
     after: { desired: 4 },
   } as const;
   const prewarmed = [
-    acted('prewarm', FAILOVER, 100, change),
-    timed({ type: 'operation-ended', by: 'step:close', data: { outcome: 'expired', why: '' } }, 200),
+    stepActing('prewarm', FAILOVER, 100, change),
+    eventAt({ type: 'operation-ended', by: 'step:close', data: { outcome: 'expired', why: '' } }, 200),
   ];
   const drill = replan(approvedOperation(prewarmed), { kind: 'drill' });
-  const undone = timed({ type: 'operation-undone', by: 'muster', data: { done: [], left: [] } }, 250);
-  const lifted = timed(
+  const undone = eventAt({ type: 'operation-undone', by: 'muster', data: { done: [], left: [] } }, 250);
+  const lifted = eventAt(
     { type: 'fence-lifted', by: 'muster', data: { cause: 'home-writes', why: '', restores: true } },
     250,
   );
-  const verified = timed(
+  const verified = eventAt(
     { type: 'step-done', by: 'muster', data: { step: 'verify', outcome: 'done', detail: '' } },
     150,
   );
   const baking = replan(approvedOperation(moved.toSpliced(1, 0, verified)), { ...HOMEWARD, forced: false });
   const explain = (operation: Operation, mode: Mode = 'observe', at_s = 300) =>
-    listAbandonedOperations([operation], { ...shop(), mode }, Date.parse(later(at_s)))[0]?.why;
+    listAbandonedOperations([operation], { ...getShop(), mode }, Date.parse(timeAt(at_s)))[0]?.why;
 
   test.each([
     ['a fence of home', promote, 'keep us-east-1 stopped'],
@@ -354,7 +364,7 @@ describe('the choice between a function URL and API Gateway', () => {
   const refusal = (text: string) => ({ Status: 'FAILED', Reason: expect.stringContaining(text) });
 
   test('a deployment cannot switch between a function URL and API Gateway', async () => {
-    expect(await asked({ config, override: ID })).toMatchObject(refusal('Set it back to function-url'));
+    expect(await asked({ config, override: OPERATION_ID })).toMatchObject(refusal('Set it back to function-url'));
     receiver = { Environment: { Variables: { MUSTER_GATEWAY_URL: 'https://gateway.test/' } } };
     expect(await asked()).toMatchObject(refusal('Set it back to api-gateway'));
     expect(await asked({ config })).toMatchObject({ Status: 'SUCCESS' });
@@ -378,7 +388,7 @@ describe('a file with another Slack app', () => {
   const stamp = getResourceVariables(CONFIG);
   const copy = (from: string): Config =>
     JSON.parse(JSON.stringify(CONFIG).replaceAll(`"${from}"`, `"staging-${from}"`));
-  const { database, traffic } = shop();
+  const { database, traffic } = getShop();
   test.each([
     ['keeps the databases and records', CONFIG, stamp, 'SUCCESS'],
     ['has another record', copy(traffic.record), stamp, 'FAILED'],
@@ -417,9 +427,9 @@ describe('a deployment with `deployment.observeOnly`', () => {
   test('no override lets it delete the state machine of a running operation', async () => {
     locked();
     begun();
-    expect(await asked({ config, override: `${ID},forget:${ID},forget:logs` })).toMatchObject({
+    expect(await asked({ config, override: `${OPERATION_ID},forget:${OPERATION_ID},forget:logs` })).toMatchObject({
       Status: 'FAILED',
-      Reason: expect.stringContaining(`the steps of ${ID}, which is running`),
+      Reason: expect.stringContaining(`the steps of ${OPERATION_ID}, which is running`),
     });
     expect(eventsOf()).not.toContain('deploy-forced');
   });

@@ -5,35 +5,35 @@ import { openFindingModal, submitFinding } from '../../../../lambdas/features/fi
 import type { RequestContext } from '../../../../lambdas/slack/context.ts';
 import type { SubmissionPayload } from '../../../../lambdas/slack/slack-payloads.ts';
 import { refusalOf } from '../../../../sandbox/rehearsal/refused.ts';
-import { config, ID, over } from '../../../core/messages-world.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
+import { endedPromote, OPERATION_ID, TEAM_CONFIG } from '../../../core/messages-world.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
 import { NotifyWorld } from '../../notify-world.ts';
 
 const DRILL = 'drill#us-west-2#shop';
 const NOW_MS = Date.parse('2026-12-18T10:00:00Z');
-const FINDING = `${ID}-1`;
+const FINDING = `${OPERATION_ID}-1`;
 const opened = {
   type: 'finding-opened',
   by: 'muster',
-  data: { finding: FINDING, operation: ID, what: 'the alarm came late' },
+  data: { finding: FINDING, operation: OPERATION_ID, what: 'the alarm came late' },
 } as const;
 
 function setUp() {
-  const streams = over();
+  const streams = endedPromote();
   streams.append(DRILL, opened);
-  const ledger = memoryLedger({ now: () => new Date(NOW_MS).toISOString(), streams: new Map(streams.records) });
+  const ledger = createMemoryLedger({ now: () => new Date(NOW_MS).toISOString(), streams: new Map(streams.records) });
   const usersInfo = vi.fn(async (userId: string) => ({
     ok: true,
     value: { userId, teamIds: ['T0HARBOUR'], isDeactivated: false, isBot: false, isGuest: false },
   }));
   const context = {
-    config,
+    config: TEAM_CONFIG,
     environment: ENVIRONMENT,
     ledger,
     slack: { readAccount: usersInfo },
   } as unknown as RequestContext;
   const press = (action: FindingAction, user = 'U0DORA', ids: object = { finding: FINDING }) =>
-    openFindingModal(context, action, { user, ids: { operation: ID, ...ids } }, NOW_MS).then((view) =>
+    openFindingModal(context, action, { user, ids: { operation: OPERATION_ID, ...ids } }, NOW_MS).then((view) =>
       JSON.stringify(view),
     );
   const submit = (
@@ -47,7 +47,7 @@ function setUp() {
       {
         user: 'U0DORA',
         viewId: 'V0ONE',
-        ids: { operation: ID, finding: FINDING },
+        ids: { operation: OPERATION_ID, finding: FINDING },
         values,
         ...more,
       } as SubmissionPayload,
@@ -70,14 +70,16 @@ describe('the buttons of a finding', () => {
   test('submitting a finding’s dialog twice records the change once', async () => {
     const { submit, events, findings } = setUp();
     for (const _ of [1, 2]) {
-      expect(await submit('add', { reason: 'no runbook' }, { viewId: 'V0ADD', ids: { operation: ID } })).toBeNull();
+      expect(
+        await submit('add', { reason: 'no runbook' }, { viewId: 'V0ADD', ids: { operation: OPERATION_ID } }),
+      ).toBeNull();
       expect(await submit('assign', { owner: 'bo', due: '2026-12-24' }, { viewId: 'V0TWO' })).toBeNull();
       expect(await submit('close', { reason: 'it rings earlier' }, { viewId: 'V0END' })).toBeNull();
     }
     expect(events()).toHaveLength(4);
     expect(findings()).toEqual([
       expect.objectContaining({ owner: 'bo', due: '2026-12-24', closed: expect.objectContaining({ by: 'dora' }) }),
-      expect.objectContaining({ id: `${ID}-v0add`, what: 'no runbook', closed: null }),
+      expect.objectContaining({ id: `${OPERATION_ID}-v0add`, what: 'no runbook', closed: null }),
     ]);
   });
 
@@ -91,13 +93,13 @@ describe('the buttons of a finding', () => {
   });
 
   test.each([
-    ['a finding that never was', { finding: `${ID}-9` }],
+    ['a finding that never was', { finding: `${OPERATION_ID}-9` }],
     ['no finding', {}],
     ['a finding of another operation', { operation: 'promote-shop-20200101-0000-beef', finding: FINDING }],
   ])('a Close button that refers to %s changes nothing', async (_, ids) => {
     const { press, submit, events } = setUp();
     expect(await press('close', 'U0DORA', ids)).toMatch(refusalOf('button-unknown'));
-    const answer = await submit('close', { reason: 'x' }, { ids: { operation: ID, ...ids } });
+    const answer = await submit('close', { reason: 'x' }, { ids: { operation: OPERATION_ID, ...ids } });
     expect(JSON.stringify(answer)).toMatch(refusalOf('button-unknown'));
     expect(events()).toHaveLength(1);
   });
@@ -120,19 +122,19 @@ describe('the buttons of a finding', () => {
 describe('the message with the findings', () => {
   let world: NotifyWorld;
   beforeEach(() => {
-    world = new NotifyWorld(over());
+    world = new NotifyWorld(endedPromote());
     world.streams.append(DRILL, opened);
   });
   afterEach(() => {
     vi.unstubAllGlobals();
   });
   const say = (type: 'finding-closed' | 'finding-opened', finding = FINDING): void => {
-    const data = { finding, operation: ID, what: 'no runbook', how: 'it rings earlier' };
+    const data = { finding, operation: OPERATION_ID, what: 'no runbook', how: 'it rings earlier' };
     world.streams.append(DRILL, { type, by: 'bo', data });
   };
   /** The ledger says which message of the thread has the findings. */
   const shown = () => {
-    const ts = findFindingsMessage(world.streams.events(DRILL), ID)?.ts;
+    const ts = findFindingsMessage(world.streams.events(DRILL), OPERATION_ID)?.ts;
     return world.replies().filter((message) => message.ts === ts);
   };
   /** The number of findings that can be closed, in each message. */
@@ -153,7 +155,7 @@ describe('the message with the findings', () => {
   });
 
   test('the findings message is not posted until the first finding is added', async () => {
-    world = new NotifyWorld(over());
+    world = new NotifyWorld(endedPromote());
     await world.draw();
     expect(shown()).toEqual([]);
     say('finding-opened');
@@ -174,7 +176,7 @@ describe('the message with the findings', () => {
 
   test('the findings message is corrected after a stale update overwrites it', async () => {
     await world.draw();
-    say('finding-opened', `${ID}-2`);
+    say('finding-opened', `${OPERATION_ID}-2`);
     let reads = 0;
     // Another environment draws while this one does: what this one has read is old by then.
     world.meanwhile = (stream) => {

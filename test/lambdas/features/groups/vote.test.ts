@@ -4,15 +4,15 @@ import { formatGroupText, renderGroupMessage } from '../../../../core/features/g
 import { loadGroupView } from '../../../../lambdas/features/groups/queries.ts';
 import { loadGroupVoteModal, recordGroupVote } from '../../../../lambdas/features/groups/vote.ts';
 import { recordVote } from '../../../../lambdas/slack/approve/vote.ts';
-import { asked, NONCE, config as single } from '../../../core/messages-world.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
+import { NONCE, requestedPromote, TEAM_CONFIG as single } from '../../../core/messages-world.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
 
 const NAMES = ['identity', 'shop', 'blog'];
 const config = { ...single, groups: { all: [NAMES] } };
 const toId = (name: string) => `promote-${name}-20261120-2314-7f3a`;
 const members = NAMES.map((application) => ({ application, wave: 1, operation: toId(application) }));
 const group = { id: toId('all'), name: 'all', members, leftOut: [] };
-const OPENING = asked();
+const OPENING = requestedPromote();
 const { planHash } = OPENING.operation();
 const DEADLINE = '2026-11-20T23:29:00.000Z';
 
@@ -22,7 +22,7 @@ afterAll(() => void vi.useRealTimers());
 
 /** Ana has requested the group. Each member has the first `eventCounts[name]` of: drafted, requested, asked. */
 function requestGroup(eventCounts: Record<string, number> = {}, ruleChange = {}) {
-  const ledger = memoryLedger({ now: () => new Date().toISOString() });
+  const ledger = createMemoryLedger({ now: () => new Date().toISOString() });
   const put = (name: string, type: string, data: object, by = 'muster') =>
     ledger.put(ledger.op(toId(name)), { type, by, data } as NewEvent);
   for (const name of NAMES) {

@@ -8,12 +8,12 @@ import { submitPlan } from '../../../../lambdas/slack/commands/submit-plan.ts';
 import type { RequestContext } from '../../../../lambdas/slack/context.ts';
 import type { SubmissionPayload } from '../../../../lambdas/slack/slack-payloads.ts';
 import { refusalOf } from '../../../../sandbox/rehearsal/refused.ts';
-import { config, ID, later, opening } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf } from '../../aws.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
-import { end, lost } from '../../reconciler/operations.ts';
+import { buildTestConfig, listRequestEvents, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { fakeAws, listInputs } from '../../aws.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
+import { FORCED_PROMOTE, operationEnded } from '../../reconciler/operations.ts';
 
-const CONFIG = config();
+const CONFIG = buildTestConfig();
 const spec = COMMANDS.find(({ name }) => name === 'promote');
 if (spec === undefined) throw new Error('there is the command promote');
 
@@ -24,9 +24,10 @@ let channel: string[];
 let told: string[];
 beforeEach(() => {
   now_s = 60;
-  ledger = memoryLedger({ now: () => later(now_s) });
+  ledger = createMemoryLedger({ now: () => timeAt(now_s) });
   [channel, told] = [[], []];
-  for (const { event } of opening(lost.plan, lost.facts).slice(0, 1)) ledger.put(ledger.op(ID), event);
+  for (const { event } of listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts).slice(0, 1))
+    ledger.put(ledger.op(OPERATION_ID), event);
 });
 
 const slack = {
@@ -67,16 +68,18 @@ async function submits(values: object = {}) {
   const payload = {
     kind: 'submission',
     user: 'U0ANA',
-    ids: { operation: ID, shown: 0 },
+    ids: { operation: OPERATION_ID, shown: 0 },
     values: { region: 'us-west-2', reason: 'home is gone', ...values },
   } as unknown as SubmissionPayload;
-  const answer = await submitPlan(context(), spec as never, payload, Date.parse(later(now_s)), loadGroupVoteModal);
-  return { answer, started: inputsOf(calls, 'StartExecution').length };
+  const answer = await submitPlan(context(), spec as never, payload, Date.parse(timeAt(now_s)), loadGroupVoteModal);
+  return { answer, started: listInputs(calls, 'StartExecution').length };
 }
 const eventsOf = (stream: Parameters<MemoryLedger['read']>[0]) =>
   (ledger.streams.get(stream) ?? []).map(({ event }) => event as NewEvent);
 const overrideOf = (): EventData['operation-requested']['override'] =>
-  eventsOf(ledger.op(ID)).flatMap((event) => (event.type === 'operation-requested' ? [event.data.override] : []))[0];
+  eventsOf(ledger.op(OPERATION_ID)).flatMap((event) =>
+    event.type === 'operation-requested' ? [event.data.override] : [],
+  )[0];
 
 describe('a lock', () => {
   test('a lock set while the request dialog is open requires an override reason', async () => {
@@ -110,20 +113,20 @@ describe('a lock', () => {
   test('locking during an operation tells the lock’s owner how to abort it', async () => {
     await submits();
     await locks('bo', 'freeze');
-    expect(eventsOf(ledger.op(ID)).at(-1)).toMatchObject({
+    expect(eventsOf(ledger.op(OPERATION_ID)).at(-1)).toMatchObject({
       type: 'application-locked',
       by: 'bo',
       data: { reason: 'freeze' },
     });
-    expect(told.join()).toMatch(new RegExp(`${ID}.*/dr abort shop`));
+    expect(told.join()).toMatch(new RegExp(`${OPERATION_ID}.*/dr abort shop`));
   });
 
   test('locking after an operation has ended does not mention that operation', async () => {
     await submits();
-    ledger.put(ledger.op(ID), end('declined', 90).event);
+    ledger.put(ledger.op(OPERATION_ID), operationEnded('declined', 90).event);
     await locks('bo', 'freeze');
-    expect(eventsOf(ledger.op(ID)).at(-1)?.type).toBe('operation-ended');
-    expect(told.join()).not.toContain(ID);
+    expect(eventsOf(ledger.op(OPERATION_ID)).at(-1)?.type).toBe('operation-ended');
+    expect(told.join()).not.toContain(OPERATION_ID);
   });
 
   test('ledger order decides a race between a lock and a request', async () => {
@@ -132,8 +135,8 @@ describe('a lock', () => {
       ledger.put(ledger.lock('shop'), { type: 'lock-set', by: 'bo', data: { reason: 'freeze', command: 'c' } });
     };
     const { streams } = ledger;
-    ledger = memoryLedger({
-      now: () => later(now_s),
+    ledger = createMemoryLedger({
+      now: () => timeAt(now_s),
       streams,
       at: (point) => (point === 'append' ? between?.() : undefined),
     });
@@ -142,10 +145,14 @@ describe('a lock', () => {
     // The request arrives between the read and the write of the lock.
     between = () => {
       between = undefined;
-      ledger.put(ledger.lock('shop'), { type: 'lock-passed', by: 'ana', data: { operation: ID, override: null } });
+      ledger.put(ledger.lock('shop'), {
+        type: 'lock-passed',
+        by: 'ana',
+        data: { operation: OPERATION_ID, override: null },
+      });
     };
     await locks('chen', 'patches');
-    expect(told.at(-1)).toMatch(new RegExp(ID));
+    expect(told.at(-1)).toMatch(new RegExp(OPERATION_ID));
   });
 });
 

@@ -3,30 +3,30 @@ import { findFenceHolder } from '../../../../core/engine/intent.ts';
 import { findDueRollback } from '../../../../core/reconciler/due.ts';
 import { loadOperationsBackTo, readOperationIndex } from '../../../../lambdas/engine/recent-operations.ts';
 import { updateOperationIndex } from '../../../../lambdas/features/operation-index/update.ts';
-import { abortsOf, later, opening, shop } from '../../../core/fixture.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import type { Timed } from '../../reconciler/found.ts';
+import { abortsOf, getShop, listRequestEvents, timeAt } from '../../../core/fixture.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
 import {
-  approvedBy,
-  at_ms,
-  end,
+  approvedAt,
+  FORCED_PROMOTE,
+  fenceLiftedAt,
   homeStopped,
-  lifted,
-  lost,
-  noReturn,
+  noReturnAt,
+  operationEnded,
   prewarmed,
+  timeAt_ms,
   undone,
 } from '../../reconciler/operations.ts';
+import type { TimedEvent } from '../../reconciler/set-up-reconciler.ts';
 
-const DECLINED = [prewarmed(10), end('declined', 20), undone([], 21)];
-const STILL_WARM = [prewarmed(10), end('expired', 20)];
-const FENCING = [...approvedBy(60), noReturn(80), end('failed', 400)];
+const DECLINED = [prewarmed(10), operationEnded('declined', 20), undone([], 21)];
+const STILL_WARM = [prewarmed(10), operationEnded('expired', 20)];
+const FENCING = [...approvedAt(60), noReturnAt(80), operationEnded('failed', 400)];
 const WEEK_S = 7 * 24 * 3_600;
 
 function createHistory() {
   let [reads, started] = [0, 0];
-  const ledger = memoryLedger({
-    now: () => later(0),
+  const ledger = createMemoryLedger({
+    now: () => timeAt(0),
     at: () => {
       reads += 1;
     },
@@ -38,19 +38,20 @@ function createHistory() {
     ledger,
     load,
     /** Returns the id of the last one. */
-    add(events: readonly Timed[], count = 1): string {
+    add(events: readonly TimedEvent[], count = 1): string {
       for (const last = started + count; started < last; ) {
         started += 1;
         const operation = `promote-shop-${started}`;
         ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
-        for (const { event } of [...opening(lost.plan, lost.facts), ...events]) ledger.put(ledger.op(operation), event);
+        for (const { event } of [...listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts), ...events])
+          ledger.put(ledger.op(operation), event);
         for (const { event } of abortsOf(events, [])) ledger.put(ledger.abort(operation), event);
       }
       return `promote-shop-${started}`;
     },
     async index(now_s = WEEK_S, hasTime = (): boolean => true): Promise<readonly string[]> {
-      const history = { name: 'shop', app: shop(), operations: await load(), lockedAt: undefined };
-      await updateOperationIndex(history, { ledger, now_ms: at_ms(now_s), openLedger: () => ledger, hasTime });
+      const history = { name: 'shop', app: getShop(), operations: await load(), lockedAt: undefined };
+      await updateOperationIndex(history, { ledger, now_ms: timeAt_ms(now_s), openLedger: () => ledger, hasTime });
       return (await readOperationIndex(ledger, 'shop')).entries.map(({ id }) => id);
     },
     async countReads(): Promise<number> {
@@ -64,7 +65,7 @@ function createHistory() {
 test.each([
   ['declined requests', DECLINED],
   ['expired requests whose capacity stayed', STILL_WARM],
-  ['aborted moves', [...approvedBy(60), homeStopped(70), end('aborted', 80), undone([], 81)]],
+  ['aborted moves', [...approvedAt(60), homeStopped(70), operationEnded('aborted', 80), undone([], 81)]],
 ])('with the operation index, loading 60 %s takes no more reads than loading 10', async (_, events) => {
   const { add, index, countReads } = createHistory();
   add(events, 10);
@@ -89,7 +90,7 @@ test.each([1, 5, 10])(
       if (count % 4 === 0) await index();
       expect(await findFence()).toBe(id);
     }
-    ledger.put(ledger.op(id), lifted(500).event);
+    ledger.put(ledger.op(id), fenceLiftedAt(500).event);
     expect(await findFence()).toBeUndefined();
   },
 );
@@ -101,13 +102,13 @@ test('a rollback stays in the index until it is done', async () => {
   await index(7_200);
   ledger.put(ledger.op(newer), undone([], 7_200).event);
   expect(await index(7_260)).not.toContain(newer);
-  expect(findDueRollback(await load(), shop(), at_ms(7_260))?.id).toBe(older);
+  expect(findDueRollback(await load(), getShop(), timeAt_ms(7_260))?.id).toBe(older);
 });
 
 test.each([
   ['has not ended', []],
-  ['has left home stopped', [homeStopped(70), end('aborted', 80)]],
-  ['has lifted a fence', [lifted(70), end('aborted', 80)]],
+  ['has left home stopped', [homeStopped(70), operationEnded('aborted', 80)]],
+  ['has lifted a fence', [fenceLiftedAt(70), operationEnded('aborted', 80)]],
   ['may have moved the writer', FENCING],
 ])('the index keeps an older operation that %s', async (_, events) => {
   const { add, index } = createHistory();
@@ -121,12 +122,17 @@ test('loading an indexed move written by a newer Muster version throws', async (
   const id = add(FENCING);
   const records = ledger.streams.get(ledger.op(id)) ?? [];
   add(DECLINED, 8);
-  const history = { name: 'shop', app: shop(), operations: await load(), lockedAt: undefined };
+  const history = { name: 'shop', app: getShop(), operations: await load(), lockedAt: undefined };
   ledger.streams.set(
     ledger.op(id),
     records.map((record) => ({ ...record, event: { ...record.event, v: 99 } })),
   );
-  await updateOperationIndex(history, { ledger, now_ms: at_ms(WEEK_S), openLedger: () => ledger, hasTime: () => true });
+  await updateOperationIndex(history, {
+    ledger,
+    now_ms: timeAt_ms(WEEK_S),
+    openLedger: () => ledger,
+    hasTime: () => true,
+  });
   await expect(load()).rejects.toThrow('deploy the newer Muster again');
   add(FENCING);
   expect(await index()).toContain(id);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createBestEffortRetry } from '../../../../lambdas/base/clients.ts';
 import { observeTableLags } from '../../../../lambdas/features/readiness/table-lags.ts';
-import { shop } from '../../../core/fixture.ts';
+import { getShop } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
 
 const NOW_MS = Date.parse('2026-11-20T03:00:00Z');
@@ -10,6 +10,6 @@ const data = ['carts', 'idle'].map((name) => ({ kind: 'dynamodb-table' as const,
 
 test('observeTableLags returns the latency and timestamp of each table that has metrics', async () => {
   fakeAws({ GetMetricData: { MetricDataResults: [{ Id: 'm0', Values: [900], Timestamps: [new Date(at)] }] } });
-  const lags = await observeTableLags({ shop: { ...shop(), data } }, NOW_MS, createBestEffortRetry(1_000));
+  const lags = await observeTableLags({ shop: { ...getShop(), data } }, NOW_MS, createBestEffortRetry(1_000));
   expect(lags).toEqual([{ application: 'shop', table: 'carts', lag_ms: 900, at }]);
 });

@@ -3,10 +3,10 @@ import { err } from '../../../../core/base/result.ts';
 import { parseConfig } from '../../../../core/config/parse.ts';
 import { observeVoters } from '../../../../lambdas/features/readiness/voters.ts';
 import type { SlackFailure } from '../../../../lambdas/slack/slack.ts';
-import { YAML } from '../../../core/fixture.ts';
+import { EXAMPLE_YAML } from '../../../core/fixture.ts';
 import { createDirectory } from './directory.ts';
 
-const parsed = parseConfig(YAML.replace('\nslack:\n', '$&  approverGroup: S0APPROVERS\n'));
+const parsed = parseConfig(EXAMPLE_YAML.replace('\nslack:\n', '$&  approverGroup: S0APPROVERS\n'));
 const config = parsed.ok ? parsed.value.config : expect.unreachable();
 const atHour = (hour: number): string => new Date(Date.UTC(2026, 10, 1, hour)).toISOString();
 const members = ['U0ANA', 'U0BO', 'U0CHEN'];

@@ -6,8 +6,8 @@ import type { RehearsalHistory } from '../../../../lambdas/features/reminders/re
 import { reserveReminder, sendReminders } from '../../../../lambdas/features/reminders/send.ts';
 import { SlackCallError } from '../../../../lambdas/slack/notify/call-errors.ts';
 import type { Slack } from '../../../../lambdas/slack/slack.ts';
-import { config } from '../../../core/fixture.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
+import { buildTestConfig } from '../../../core/fixture.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
 
 const TODAY = '2026-12-18';
 
@@ -20,15 +20,15 @@ function due(application: string): { readonly seen: RehearsalHistory; readonly t
     isRehearsalOnHold: false,
     ...before,
   };
-  const entry = findDueReminder(config(), seen, TODAY);
+  const entry = findDueReminder(buildTestConfig(), seen, TODAY);
   if (entry === undefined) throw new Error(`nothing is due for ${application}`);
   return { seen, told: { ...entry, ...before, person: 'ana', passedOver: [] } };
 }
 
 function sender(postMessage: Slack['postMessage']) {
-  const ledger = memoryLedger({ now: () => `${TODAY}T11:00:00.000Z` });
+  const ledger = createMemoryLedger({ now: () => `${TODAY}T11:00:00.000Z` });
   const typesOf = (name: string) => (ledger.streams.get(ledger.drill(name)) ?? []).map(({ event }) => event.type);
-  return { of: { config: config(), ledger, slack: { postMessage } as Slack, today: TODAY }, ledger, typesOf };
+  return { of: { config: buildTestConfig(), ledger, slack: { postMessage } as Slack, today: TODAY }, ledger, typesOf };
 }
 
 test('other reminders are still sent when Slack rejects one application’s reminder', async () => {

@@ -5,38 +5,46 @@ import type { HistoryData } from '../../../../core/features/report/history.ts';
 import type { Ledger } from '../../../../lambdas/engine/ledger.ts';
 import { queryHistory } from '../../../../lambdas/features/report/history.ts';
 import { refusalOf } from '../../../../sandbox/rehearsal/refused.ts';
-import { config, later, opening, timed, vote } from '../../../core/fixture.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
-import { approvedBy, end, lost } from '../../reconciler/operations.ts';
+import { buildTestConfig, castVote, eventAt, listRequestEvents, timeAt } from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
+import { approvedAt, FORCED_PROMOTE, operationEnded } from '../../reconciler/operations.ts';
 
 const idOf = (nth: number): string => `promote-shop-20261120-2314-${String(nth).padStart(5, '0')}`;
 
 /** The ledger with so many operations of an application, each with its streams. */
 function ledgerWith(count: number, of = 'shop', start_s = 0): MemoryLedger {
-  let at = later(0);
-  const ledger = memoryLedger({ now: () => at });
-  const put = (stream: Stream, events: readonly ReturnType<typeof timed>[], offset_s: number): void => {
+  let at = timeAt(0);
+  const ledger = createMemoryLedger({ now: () => at });
+  const put = (stream: Stream, events: readonly ReturnType<typeof eventAt>[], offset_s: number): void => {
     for (const one of events) {
       at = new Date(Date.parse(one.at) + offset_s * 1000).toISOString();
       ledger.put(stream, one.event);
     }
   };
-  const refused = vote('ana', 'approve', 20, lost.plan, { accepted: false });
+  const refused = castVote('ana', 'approve', 20, FORCED_PROMOTE.plan, { accepted: false });
   for (let nth = 1; nth <= count; nth += 1) {
     const id = idOf(nth);
     const offset_s = start_s + nth * 86_400;
     put(
       ledger.app(of),
-      [timed({ type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } }, 0)],
+      [eventAt({ type: 'operation-started', by: 'ana', data: { operation: id, by: 'ana' } }, 0)],
       offset_s,
     );
-    put(ledger.op(id), [...opening(lost.plan, lost.facts), ...approvedBy(65), end('failed', 305)], offset_s);
-    put(ledger.vote(id), [refused, vote('bo', 'approve', 59, lost.plan)], offset_s);
+    put(
+      ledger.op(id),
+      [
+        ...listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts),
+        ...approvedAt(65),
+        operationEnded('failed', 305),
+      ],
+      offset_s,
+    );
+    put(ledger.vote(id), [refused, castVote('bo', 'approve', 59, FORCED_PROMOTE.plan)], offset_s);
   }
   return ledger;
 }
 
-async function asked(ledger: Ledger, page = 1, application: string | null = 'shop', of = config()) {
+async function asked(ledger: Ledger, page = 1, application: string | null = 'shop', of = buildTestConfig()) {
   const context = { config: of, environment: ENVIRONMENT, ledger };
   for await (const { data, text } of queryHistory(context, {
     name: 'history',
@@ -71,7 +79,7 @@ test('each operation shows requester, approvers, duration and refused votes', as
 });
 
 test('special characters in a person’s name are not rendered as markup', async () => {
-  const usual = config();
+  const usual = buildTestConfig();
   const ana = { name: 'x *y* z', slack: [], approver: true };
   const { text } = await asked(ledgerWith(1), 1, 'shop', { ...usual, people: { ...usual.people, ana } });
   expect(text).not.toContain('*y*');
@@ -107,7 +115,7 @@ test('a history page beyond the last one is refused', async () => {
 });
 
 test('history returns an empty list for an empty ledger', async () => {
-  const empty = memoryLedger({ now: () => later(0) });
+  const empty = createMemoryLedger({ now: () => timeAt(0) });
   const { data, text } = await asked(empty);
   expect(data).toMatchObject({ total: 0, operations: [] });
   expect(text).toContain('/dr drill shop`');

@@ -4,18 +4,18 @@ import { getCopyFaultsStreamName } from '../../../../core/engine/watch/known-fau
 import { queryReadiness } from '../../../../lambdas/features/readiness/readiness.ts';
 import { queryStatus } from '../../../../lambdas/features/status/status.ts';
 import type { resampleHome } from '../../../../lambdas/plan/observe.ts';
-import { config, later, shop, topology } from '../../../core/fixture.ts';
+import { buildTestConfig, buildTopology, getShop, timeAt } from '../../../core/fixture.ts';
 import { buildShape } from '../../../sim/stories/shape.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
 
 const scene = vi.hoisted(() => ({ topology: {}, recheckScopes: [] as (string | undefined)[] }));
 
 // From its third check on, `resampleHome` yields a new observation in place of the first.
 vi.mock('../../../../lambdas/plan/observe.ts', () => ({
-  observeTopology: async () => ({ ...topology('lost'), ...scene.topology }),
+  observeTopology: async () => ({ ...buildTopology('lost'), ...scene.topology }),
   resampleHome: async function* (...args: Parameters<typeof resampleHome>) {
     scene.recheckScopes.push(args[4]?.dnsRecordScope);
-    yield topology('lost');
+    yield buildTopology('lost');
   },
 }));
 vi.mock('../../../../lambdas/plan/observe-flag.ts', () => ({ observeFlag: async () => undefined }));
@@ -24,15 +24,15 @@ vi.mock('../../../../lambdas/features/status/observe-details.ts', () => ({
 }));
 
 test('a status recheck still includes S3 replication failures', async () => {
-  const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
-  const ledger = memoryLedger({ now: () => later(0) });
+  const app = { ...getShop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
   const faults = [{ kind: 'failed', says: '7 copies have failed' }] as const;
   ledger.put(ledger.watch(getCopyFaultsStreamName('shop')), {
     type: 'copy-faults-observed',
     by: 'muster:watch',
     data: { stores: [{ kind: 's3-bucket', name: 'files-a', faults }] },
   });
-  const context = { config: { ...config(), applications: { shop: app } }, environment: ENVIRONMENT, ledger };
+  const context = { config: { ...buildTestConfig(), applications: { shop: app } }, environment: ENVIRONMENT, ledger };
   const answers: string[] = [];
   for await (const { data } of queryStatus(context, { name: 'status', application: 'shop' }))
     answers.push(JSON.stringify(data));
@@ -40,23 +40,27 @@ test('a status recheck still includes S3 replication failures', async () => {
 });
 
 test('a status recheck of several applications skips Route 53 to avoid throttling', async () => {
-  const ledger = memoryLedger({ now: () => later(0) });
-  const applications = { shop: shop(), till: shop() };
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
+  const applications = { shop: getShop(), till: getShop() };
   // One silent sample is no verdict yet.
-  const { home } = topology('lost');
+  const { home } = buildTopology('lost');
   scene.topology = { home: { ...home, samples: home.samples.slice(0, 1) } };
   scene.recheckScopes = [];
-  const context = { config: { ...config(), applications }, environment: ENVIRONMENT, ledger };
+  const context = { config: { ...buildTestConfig(), applications }, environment: ENVIRONMENT, ledger };
   for await (const _ of queryStatus(context, { name: 'status', application: undefined }));
   expect(scene.recheckScopes).toEqual(['none', 'none']);
 });
 
 test('a list still knows that Route 53 is silent after a third check', async () => {
-  const ledger = memoryLedger({ now: () => later(0) });
-  const app = { ...shop(), traffic: shop(buildShape(['aurora', 'ecs', 'record'])).traffic };
-  const { home } = topology('lost');
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
+  const app = { ...getShop(), traffic: getShop(buildShape(['aurora', 'ecs', 'record'])).traffic };
+  const { home } = buildTopology('lost');
   scene.topology = { home: { ...home, samples: home.samples.slice(0, 1) }, recordSets: unknown('no answer', 'silent') };
-  const context = { config: { ...config(), applications: { shop: app, till: app } }, environment: ENVIRONMENT, ledger };
+  const context = {
+    config: { ...buildTestConfig(), applications: { shop: app, till: app } },
+    environment: ENVIRONMENT,
+    ledger,
+  };
   const answers: string[] = [];
   for await (const { data } of queryStatus(context, { name: 'status', application: undefined }))
     answers.push(JSON.stringify(data));
@@ -64,9 +68,15 @@ test('a list still knows that Route 53 is silent after a third check', async () 
 });
 
 test('status and readiness call no application ready or armed while KMS does not sign', async () => {
-  const ledger = { ...memoryLedger({ now: () => later(0) }), testSigning: () => Promise.reject(new Error('HTTP 503')) };
-  scene.topology = topology('healthy');
-  const armed = { ...config(), applications: { shop: { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } } } };
+  const ledger = {
+    ...createMemoryLedger({ now: () => timeAt(0) }),
+    testSigning: () => Promise.reject(new Error('HTTP 503')),
+  };
+  scene.topology = buildTopology('healthy');
+  const armed = {
+    ...buildTestConfig(),
+    applications: { shop: { ...getShop(), armed: { veto_s: 60, maxLoss_s: 300 } } },
+  };
   const context = { config: armed, environment: ENVIRONMENT, ledger };
   const texts: string[] = [];
   for await (const { text } of queryStatus(context, { name: 'status', application: 'shop' })) texts.push(text);

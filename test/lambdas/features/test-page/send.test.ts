@@ -2,8 +2,8 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { TEST_PAGE_FORM } from '../../../../core/features/test-page/test-page.ts';
 import { sendTestPage } from '../../../../lambdas/features/test-page/send.ts';
 import { signAsCaller } from '../../../../lambdas/slack/caller.ts';
-import { config } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf } from '../../aws.ts';
+import { buildTestConfig } from '../../../core/fixture.ts';
+import { fakeAws, listInputs } from '../../aws.ts';
 import { ENVIRONMENT } from '../../memory-ledger.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -21,7 +21,7 @@ test.each([
     Math.floor(Date.now() / 1000),
   );
   await expect(
-    sendTestPage({ config: config(), environment: ENVIRONMENT }, { testPage: 'open', signed }),
+    sendTestPage({ config: buildTestConfig(), environment: ENVIRONMENT }, { testPage: 'open', signed }),
   ).rejects.toThrow(refusal);
-  expect(inputsOf(calls, 'Publish')).toEqual([]);
+  expect(listInputs(calls, 'Publish')).toEqual([]);
 });

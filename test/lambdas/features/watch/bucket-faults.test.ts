@@ -2,15 +2,15 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { createStreamNames } from '../../../../core/base/streams.ts';
 import { findFailedCopiesToHome, recordCopyFaults } from '../../../../lambdas/features/watch/bucket-faults.ts';
 import { wholeRule } from '../../../core/data/buckets.ts';
-import { shop } from '../../../core/fixture.ts';
-import { type Answer, fakeAws, inTurn, silence } from '../../aws.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { answerInTurn, type FakeAwsAnswer, fakeAws, timeoutError } from '../../aws.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
   vi.unstubAllEnvs();
 });
 
-const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
+const app = { ...getShop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
 const stateMachineArnPrefix = 'arn:aws:states:us-west-2:111122223333:stateMachine:muster';
 const VARIABLES = [
   'PREFIX',
@@ -44,7 +44,7 @@ test('S3 replication failures stay reported until a batch job for that bucket su
     readNewest: async () => records.slice(-1),
     append: async (_: string, decide: () => object) => records.push({ event: decide() }),
   };
-  const watch = async (answers: Readonly<Record<string, Answer>>) => {
+  const watch = async (answers: Readonly<Record<string, FakeAwsAnswer>>) => {
     const calls = fakeAws({
       GetBucketReplication: { ReplicationConfiguration: { Rules: [wholeRule('files-b')] } },
       GetBucketEncryption: {},
@@ -60,7 +60,7 @@ test('S3 replication failures stay reported until a batch job for that bucket su
   expect(await watch({ GetMetricData: failures(0) })).toBe('');
   for (const answers of [
     {},
-    { GetMetricData: silence(), GetBucketReplication: silence() },
+    { GetMetricData: timeoutError(), GetBucketReplication: timeoutError() },
     { GetMetricData: {} },
     { ListJobs: jobs('muster/other-files-a', 3) },
     { ListJobs: jobs('muster/files-a', 0) },
@@ -70,9 +70,9 @@ test('S3 replication failures stay reported until a batch job for that bucket su
   ]) {
     expect(await watch(answers)).toContain('S3 could not copy 3 objects to files-b');
   }
-  expect(await watch({ ListJobs: jobs('muster/files-a', 3), GetMetricData: inTurn(failures(3), failures(0)) })).toBe(
-    '',
-  );
+  expect(
+    await watch({ ListJobs: jobs('muster/files-a', 3), GetMetricData: answerInTurn(failures(3), failures(0)) }),
+  ).toBe('');
   expect(records).toHaveLength(2);
 });
 
@@ -80,7 +80,7 @@ test('S3 replication failures towards home stay reported until a batch job in th
   for (const name of [...VARIABLES.map((one) => `MUSTER_${one}`), 'AWS_REGION'])
     vi.stubEnv(name, stateMachineArnPrefix);
   const find = async (
-    answers: Readonly<Record<string, Answer>>,
+    answers: Readonly<Record<string, FakeAwsAnswer>>,
     reported: Parameters<typeof findFailedCopiesToHome>[2],
   ) => {
     const calls = fakeAws({ GetMetricData: failures(0), ListJobs: {}, ...answers });
@@ -96,7 +96,7 @@ test('S3 replication failures towards home stay reported until a batch job in th
       command: expect.stringMatching(/--region us-west-2 .*muster\/files-b/),
     },
   ]);
-  for (const answers of [{}, { GetMetricData: silence() }, { ListJobs: jobs('muster/files-a', 3) }])
+  for (const answers of [{}, { GetMetricData: timeoutError() }, { ListJobs: jobs('muster/files-a', 3) }])
     expect(await find(answers, reported)).toEqual(reported);
   expect(await find({ ListJobs: jobs('muster/files-b', 3) }, reported)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { type AlertProgress, raiseAlert } from '../../../../lambdas/features/wat
 import type { WatchTarget } from '../../../../lambdas/features/watch/watch-target.ts';
 import { fakeAws } from '../../aws.ts';
 import { ENVIRONMENT } from '../../memory-ledger.ts';
-import { net } from '../../web.ts';
+import { fakeNetwork } from '../../web.ts';
 import { CONFIG, ledger, slack, useLedger, useWatchedShop, watched } from './watched-shop.ts';
 
 useWatchedShop();
@@ -22,20 +22,20 @@ function failAppends(streamPart: string): void {
 }
 
 test('an outage’s alert is edited once when its page fails, and once when SNS accepts it', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   for (const answers of [REFUSED, REFUSED, {}]) await watched(answers);
   expect(listWarned()).toEqual([false, true, false]);
 });
 
 test('a page that was sent, but not recorded, has not failed', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   failAppends('outage-pages');
   expect((await watched()).pages).toHaveLength(1);
   expect(listWarned()).toEqual([false]);
 });
 
 test('the alert without a ledger names its failed page', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   failAppends('shop');
   for (const answers of [REFUSED, {}]) await watched(answers);
   expect(listWarned()).toEqual([false, true, false]);

@@ -5,27 +5,27 @@ import type { Maintenance } from '../../../../core/features/watch/muted-outage.t
 import type { AvailabilityChange } from '../../../../core/features/watch/notifications.ts';
 import { pageOutage } from '../../../../lambdas/features/watch/page.ts';
 import type { WatchTarget } from '../../../../lambdas/features/watch/watch-target.ts';
-import { config, later, shop } from '../../../core/fixture.ts';
-import { HOME, placementOf } from '../../../core/placements.ts';
+import { buildTestConfig, getShop, timeAt } from '../../../core/fixture.ts';
+import { buildPlacement, HOME } from '../../../core/placements.ts';
 import { fakeAws } from '../../aws.ts';
-import { type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import { createMemoryLedger, type MemoryLedger } from '../../memory-ledger.ts';
 
-const buildChange = (service: AvailabilityChange['service'], placement = placementOf()): AvailabilityChange =>
-  buildAvailabilityChange(shop(), HOME, { was: service === 'served' ? 'at-risk' : 'served', service }, [
+const buildChange = (service: AvailabilityChange['service'], placement = buildPlacement()): AvailabilityChange =>
+  buildAvailabilityChange(getShop(), HOME, { was: service === 'served' ? 'at-risk' : 'served', service }, [
     { placement, lostSince: {} },
   ]);
 
-const OUTAGE = { ...buildChange('not-served', placementOf({ home: 'lost' })), needsPage: true } as const;
+const OUTAGE = { ...buildChange('not-served', buildPlacement({ home: 'lost' })), needsPage: true } as const;
 const FAILING_WRITES = {
-  ...buildChange('at-risk', { ...placementOf(), writeWarning: 'HTTP 500' }),
+  ...buildChange('at-risk', { ...buildPlacement(), writeWarning: 'HTTP 500' }),
   isLasting: true,
   needsPage: true,
 } as const;
 
 let ledger: MemoryLedger;
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['Date'], now: new Date(later(180)) });
-  ledger = memoryLedger({ now: () => new Date().toISOString() });
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date(timeAt(180)) });
+  ledger = createMemoryLedger({ now: () => new Date().toISOString() });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -42,10 +42,10 @@ async function pageAfter(
   for (const data of changes) ledger.put(stream, { type: 'service-changed', by: 'muster', data });
 
   const target: Partial<WatchTarget> = {
-    config: { ...config(), groups: { all: [['shop', 'blog']] } },
+    config: { ...buildTestConfig(), groups: { all: [['shop', 'blog']] } },
     ledger,
     name: 'shop',
-    app: shop(),
+    app: getShop(),
     lastPageAttemptByGroup: new Map(),
   };
   await pageOutage(target as WatchTarget, toEvents(await ledger.read(stream)), { mute, hasLostRegion: false });
@@ -58,7 +58,7 @@ test.each([
 ])('%s', async (_, change, repeatCount) => {
   expect(await pageAfter([change])).toHaveLength(1);
 
-  vi.setSystemTime(later(7_200));
+  vi.setSystemTime(timeAt(7_200));
   expect(await pageAfter([])).toHaveLength(repeatCount);
 });
 
@@ -73,7 +73,7 @@ test('a page that is still due is dropped once writes pass again', async () => {
 
 test('a page that is still due waits for the end of a mute', async () => {
   expect(
-    await pageAfter([FAILING_WRITES], { by: 'ana', at: later(180), until: later(900), reason: 'a migration' }),
+    await pageAfter([FAILING_WRITES], { by: 'ana', at: timeAt(180), until: timeAt(900), reason: 'a migration' }),
   ).toEqual([]);
   expect(await pageAfter([])).toHaveLength(1);
 });

@@ -4,14 +4,14 @@ import { judgeReadiness } from '../../../../core/engine/verdict/verdict.ts';
 import { createVerdictReader } from '../../../../lambdas/engine/verdict-records.ts';
 import { awaitAndRecordChecks } from '../../../../lambdas/features/watch/record-outcome.ts';
 import type { WatchTarget } from '../../../../lambdas/features/watch/watch-target.ts';
-import { later, shop } from '../../../core/fixture.ts';
+import { getShop, timeAt } from '../../../core/fixture.ts';
 import { ledger, useWatchedShop, watched } from './watched-shop.ts';
 
 useWatchedShop();
 
-async function listReasons(name = 'shop', app = shop()): Promise<readonly string[]> {
+async function listReasons(name = 'shop', app = getShop()): Promise<readonly string[]> {
   const records = known(await createVerdictReader(ledger)(name, app));
-  return judgeReadiness(app, { now: later(60), records })
+  return judgeReadiness(app, { now: timeAt(60), records })
     .reasons.filter(({ source }) => source !== 'unseen')
     .map(({ what }) => what);
 }
@@ -26,7 +26,7 @@ test('an application is not ready while the watch fails for it, although its pla
   await watched();
   spy.mockRestore();
   expect(await listReasons()).toEqual([expect.stringMatching(/watch has failed.*no alert \(TypeError: a bug\)/)]);
-  expect([await listReasons('blog'), await listReasons('shop', { ...shop(), watch: false })]).toEqual([[], []]);
+  expect([await listReasons('blog'), await listReasons('shop', { ...getShop(), watch: false })]).toEqual([[], []]);
   await watched();
   expect(await listReasons()).toEqual([]);
   expect(await ledger.read(ledger.watch('shop/runs'))).toHaveLength(2);

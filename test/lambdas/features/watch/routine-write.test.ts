@@ -3,11 +3,11 @@ import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
 import { recordPlacement } from '../../../../lambdas/engine/placement-history.ts';
 import { addRoutineWrite, type WriteTarget } from '../../../../lambdas/features/watch/routine-write.ts';
-import { shop } from '../../../core/fixture.ts';
-import { placementOf, type Scene, STANDBY } from '../../../core/placements.ts';
-import { found } from '../../reconciler/found.ts';
-import { approvedBy, end } from '../../reconciler/operations.ts';
-import { net } from '../../web.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { buildPlacement, type PlacementScene, STANDBY } from '../../../core/placements.ts';
+import { approvedAt, operationEnded } from '../../reconciler/operations.ts';
+import { setUpReconciler } from '../../reconciler/set-up-reconciler.ts';
+import { fakeNetwork } from '../../web.ts';
 import { ledger, useWatchedShop } from './watched-shop.ts';
 
 useWatchedShop();
@@ -15,36 +15,36 @@ useWatchedShop();
 let target: WriteTarget;
 
 beforeEach(async () => {
-  target = { ledger, name: 'shop', app: { ...shop(), armed: {} } as ApplicationConfig, backgroundWrites: [] };
+  target = { ledger, name: 'shop', app: { ...getShop(), armed: {} } as ApplicationConfig, backgroundWrites: [] };
   // A sample without a write ends the result of the previous test.
-  await addRoutineWrite(target, placementOf({ home: 'failing' }));
-  net.ask = () => ({ status: 500 });
+  await addRoutineWrite(target, buildPlacement({ home: 'failing' }));
+  fakeNetwork.ask = () => ({ status: 500 });
 });
 
-async function sample(scene: Scene): Promise<string | undefined> {
-  const { writeWarning } = await addRoutineWrite(target, placementOf(scene));
+async function sample(scene: PlacementScene): Promise<string | undefined> {
+  const { writeWarning } = await addRoutineWrite(target, buildPlacement(scene));
   await Promise.all(target.backgroundWrites);
   return writeWarning;
 }
 
-const LOST: Scene = { home: 'lost', writer: 'none' };
-const REROUTED: Scene = { ...LOST, dns: [STANDBY] };
+const LOST: PlacementScene = { home: 'lost', writer: 'none' };
+const REROUTED: PlacementScene = { ...LOST, dns: [STANDBY] };
 
 test.each([LOST, REROUTED])('before an armed promote, a sample has the write of the one before: %j', async (first) => {
   expect([await sample(first), await sample(REROUTED)]).toEqual([undefined, 'HTTP 500']);
-  net.ask = () => ({ status: 200 });
+  fakeNetwork.ask = () => ({ status: 200 });
   expect([await sample(REROUTED), await sample(REROUTED)]).toEqual(['HTTP 500', undefined]);
 });
 
 test('a standby with a database gets no write before its users', async () => {
   await sample({ home: 'lost', writer: STANDBY, hasNoFollower: true });
-  expect(net.sent).toEqual([]);
+  expect(fakeNetwork.sent).toEqual([]);
 });
 
 test('unreadable operations allow no write, and end no warning', async () => {
-  await recordPlacement(ledger, 'shop', { ...placementOf(), writeWarning: 'HTTP 503' });
+  await recordPlacement(ledger, 'shop', { ...buildPlacement(), writeWarning: 'HTTP 503' });
   vi.spyOn(ledger, 'readNewest').mockRejectedValueOnce(new Error('throttled'));
-  expect([await sample({}), net.sent]).toEqual(['HTTP 503', []]);
+  expect([await sample({}), fakeNetwork.sent]).toEqual(['HTTP 503', []]);
 });
 
 test('an operation is read until it has ended, and the next one is read again', async () => {
@@ -55,8 +55,8 @@ test('an operation is read until it has ended, and the next one is read again', 
     await sample({});
     return readAll.mock.calls.length;
   };
-  expect(await countReads((await found(approvedBy(60), 600)).ledger)).toBe(2);
-  const { ledger: ended } = await found([...approvedBy(60), end('aborted', 400)], 600);
+  expect(await countReads((await setUpReconciler(approvedAt(60), 600)).ledger)).toBe(2);
+  const { ledger: ended } = await setUpReconciler([...approvedAt(60), operationEnded('aborted', 400)], 600);
   expect(await countReads(ended)).toBe(1);
   const started = { type: 'operation-started', by: 'muster', data: { operation: 'next' } } as NewEvent;
   await ended.append(ended.app('shop'), () => started);

@@ -2,20 +2,20 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { listEntranceHealth } from '../../../../core/engine/watch/watch-findings.ts';
 import { checkEntrance } from '../../../../lambdas/features/watch/check-entrance.ts';
-import { shop } from '../../../core/fixture.ts';
-import { API, withApi } from '../../entrances-fixture.ts';
-import { type Net, net } from '../../web.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { API, withApiEntrance } from '../../entrances-fixture.ts';
+import { fakeNetwork, type Net } from '../../web.ts';
 import { CONFIG, ledger, slack, useWatchedShop, watched } from './watched-shop.ts';
 
 useWatchedShop();
 
-const app = withApi(shop());
+const app = withApiEntrance(getShop());
 const UNSENT = Object.assign(new Error('EMFILE'), { code: 'EMFILE' });
 
 /** Runs the watch a minute later. Returns the public name's state, and how many requests it got. */
 async function run(reply: (nth: number) => ReturnType<Net['ask']>, mainStatus = 200): Promise<string> {
   let count = 0;
-  net.ask = ({ host, servername }) =>
+  fakeNetwork.ask = ({ host, servername }) =>
     host === '192.0.2.9' ? reply(count++) : { status: servername === API ? 200 : mainStatus };
   vi.setSystemTime(Date.now() + 60_000);
   expect((await watched({}, undefined, { ...CONFIG, applications: { shop: app } })).run.failure).toBeUndefined();
@@ -27,8 +27,8 @@ const pass = () => ({ status: 200 });
 const fail = () => ({ status: 503 });
 
 beforeEach(async () => {
-  const { resolve } = net;
-  net.resolve = (resolver, name, type) => (name === API ? ['192.0.2.9'] : resolve(resolver, name, type));
+  const { resolve } = fakeNetwork;
+  fakeNetwork.resolve = (resolver, name, type) => (name === API ? ['192.0.2.9'] : resolve(resolver, name, type));
   await run(pass);
 });
 
@@ -70,9 +70,9 @@ test('a message that Slack rejects is posted by the next run, once', async () =>
 });
 
 test('hanging batches are sent whole, and none starts after the deadline', async () => {
-  net.ask = () => 'silence';
-  net.sent.length = 0;
+  fakeNetwork.ask = () => 'silence';
+  fakeNetwork.sent.length = 0;
   const answers = Promise.all(Array.from({ length: 200 }, () => checkEntrance(app, 'users', 10, Date.now() + 1_000)));
   await vi.runAllTimersAsync();
-  expect([(await answers).filter(Boolean).length, net.sent.length]).toEqual([30, 300]);
+  expect([(await answers).filter(Boolean).length, fakeNetwork.sent.length]).toEqual([30, 300]);
 });

@@ -3,9 +3,9 @@ import { toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { areUsersAffected } from '../../../../core/features/watch/notifications.ts';
 import { listAvailabilityChanges } from '../../../../core/steps/report/detected-outage.ts';
 import { seeded } from '../../../../simulator/random.ts';
-import { later } from '../../../core/fixture.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import { net } from '../../web.ts';
+import { timeAt } from '../../../core/fixture.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
+import { fakeNetwork } from '../../web.ts';
 import { ledger, STANDBY, slack, useLedger, useWatchedShop, watched } from './watched-shop.ts';
 
 useWatchedShop();
@@ -13,8 +13,8 @@ useWatchedShop();
 const random = seeded('failures');
 /** Returns the number of pages, and of new messages in the channel. */
 const runAt = async (minute: number, status: number, failing_percent = 100) => {
-  vi.setSystemTime(later(minute * 60));
-  net.ask = ({ host }) => ({
+  vi.setSystemTime(timeAt(minute * 60));
+  fakeNetwork.ask = ({ host }) => ({
     status: (host !== STANDBY || failing_percent === 100) && random.next() * 100 < failing_percent ? status : 200,
   });
   slack.posted.length = 0;
@@ -28,7 +28,7 @@ const runAt = async (minute: number, status: number, failing_percent = 100) => {
 describe('availability monitoring over many runs', () => {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
-    useLedger(memoryLedger({ now: () => new Date().toISOString() }));
+    useLedger(createMemoryLedger({ now: () => new Date().toISOString() }));
   });
   const listChanges = () =>
     listAvailabilityChanges(toEvents(ledger.streams.get(ledger.watch('shop')) ?? [])).map(({ data }) => data);
@@ -42,9 +42,9 @@ describe('availability monitoring over many runs', () => {
   test('a standby that fails every third request is reported, although no two fail in a row', async () => {
     await runAt(0, 200);
     let count = 0;
-    net.ask = ({ host }) => ({ status: host === STANDBY && count++ % 3 === 0 ? 404 : 200 });
+    fakeNetwork.ask = ({ host }) => ({ status: host === STANDBY && count++ % 3 === 0 ? 404 : 200 });
     for (let minute = 1; minute <= 4; minute += 1) {
-      vi.setSystemTime(later(minute * 60));
+      vi.setSystemTime(timeAt(minute * 60));
       await watched();
     }
     expect(toEvents(ledger.streams.get(ledger.watch('shop/standby')) ?? [])).toMatchObject([
@@ -78,7 +78,7 @@ describe('availability monitoring over many runs', () => {
     ledger.put(ledger.lock('shop'), {
       type: 'mute-set',
       by: 'ana',
-      data: { until: later(untilMinute * 60), reason: 'upgrade', command: 'c' },
+      data: { until: timeAt(untilMinute * 60), reason: 'upgrade', command: 'c' },
     });
 
   test('a mute during an outage edits the alert, and its end pages before the repeat is due', async () => {
@@ -127,14 +127,14 @@ test.each([
   ['SELF_SIGNED_CERT_IN_CHAIN', 'untrusted certificate: use a public one'],
   ['ECONNREFUSED', 'connection refused'],
 ])('a page names the error %s', async (code, text) => {
-  net.ask = () => Object.assign(new Error('failed'), { code });
+  fakeNetwork.ask = () => Object.assign(new Error('failed'), { code });
   expect(JSON.stringify((await watched()).pages)).toContain(text);
 });
 
 describe('an outage soon after a recovery', () => {
   beforeEach(async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
-    useLedger(memoryLedger({ now: () => new Date().toISOString() }));
+    useLedger(createMemoryLedger({ now: () => new Date().toISOString() }));
     expect([...(await runAt(0, 503)), ...(await runAt(2, 200))]).toEqual([1, 1, 0, 0]);
   });
 

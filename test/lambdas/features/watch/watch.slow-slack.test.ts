@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { net } from '../../web.ts';
+import { fakeNetwork } from '../../web.ts';
 import { STANDBY, slack, types, useWatchedShop, watched } from './watched-shop.ts';
 
 useWatchedShop();
 
 test('an alert that timed out is resent with the same `client_msg_id`', async () => {
-  net.ask = ({ host }) => ({ status: host === STANDBY ? 200 : 503 });
+  fakeNetwork.ask = ({ host }) => ({ status: host === STANDBY ? 200 : 503 });
   const accepted = slack.answer;
   slack.answer = { ok: false, error: 'request_timeout' };
   await watched();

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { ID, later, planned, timed } from '../../../core/fixture.ts';
-import { silence } from '../../aws.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import { found } from '../../reconciler/found.ts';
-import { approvedBy, end, fenceStep, noReturn } from '../../reconciler/operations.ts';
-import { net } from '../../web.ts';
+import { buildPlanAndFacts, eventAt, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { timeoutError } from '../../aws.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
+import { approvedAt, fenceStepDone, noReturnAt, operationEnded } from '../../reconciler/operations.ts';
+import { setUpReconciler } from '../../reconciler/set-up-reconciler.ts';
+import { fakeNetwork } from '../../web.ts';
 import {
   CONFIG,
   clusters,
@@ -28,7 +28,7 @@ test('a healthy application causes no page or Slack message', async () => {
 });
 
 test('an outage causes one page and one message', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   expect((await watched()).pages).toHaveLength(1);
   expect([slack.posted.length, types()]).toEqual([1, ['service-changed', 'watch-told']]);
   expect((await watched()).pages).toEqual([]);
@@ -36,7 +36,7 @@ test('an outage causes one page and one message', async () => {
 });
 
 test('a page that SNS refuses is sent by a later run, once', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   await watched({ Publish: new Error('refused') });
   expect(String((await watched({ Publish: new Error('refused') })).run.failure)).toContain('refused');
   expect((await watched()).pages).toHaveLength(1);
@@ -45,20 +45,20 @@ test('a page that SNS refuses is sent by a later run, once', async () => {
 });
 
 test('a page that SNS refused is not sent after the outage', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   await watched({ Publish: new Error('refused') });
-  net.ask = () => ({ status: 200 });
+  fakeNetwork.ask = () => ({ status: 200 });
   expect([(await watched()).pages, (await watched()).pages]).toEqual([[], []]);
 });
 
 describe('applications of a group that fail together', () => {
   const NAMES = ['shop', 'blog', 'wiki'];
   beforeEach(() => {
-    useLedger(memoryLedger({ now: () => new Date().toISOString() }));
+    useLedger(createMemoryLedger({ now: () => new Date().toISOString() }));
   });
   const listPosts = () => slack.posted.map((body) => new URLSearchParams(body)).filter((call) => !call.has('ts'));
   const failTogether = (names: readonly string[], answers = {}) => {
-    net.ask = () => ({ status: 503 });
+    fakeNetwork.ask = () => ({ status: 503 });
     const applications = Object.fromEntries(
       names.map((name) => [name, CONFIG.applications['shop'] ?? expect.unreachable()]),
     );
@@ -82,7 +82,7 @@ describe('applications of a group that fail together', () => {
   ])(
     'a group member that fails %i s later is announced in the channel (thread: %s)',
     async (after_s, thread, broadcast) => {
-      useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
+      useLedger(createMemoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
       await failTogether(['shop']);
       await failTogether(['shop', 'wiki']);
       expect(['thread_ts', 'reply_broadcast', 'text'].map((key) => listPosts()[1]?.get(key))).toEqual([
@@ -104,7 +104,7 @@ describe('applications of a group that fail together', () => {
     [120, 0],
     [301, 1],
   ])('a group member that fails %i s later causes %i more pages', async (after_s, count) => {
-    useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
+    useLedger(createMemoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
     await failTogether(['shop', 'blog']);
     expect((await failTogether(NAMES)).pages).toHaveLength(count);
   });
@@ -117,7 +117,7 @@ describe('applications of a group that fail together', () => {
 });
 
 test('a monitoring run waits for its page and fails if the page fails', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   let answer: (given: object | Error) => void = () => undefined;
   const Publish = () =>
     new Promise<object | Error>((resolve) => {
@@ -137,7 +137,7 @@ test('a monitoring run waits for its page and fails if the page fails', async ()
 
 test('a partial outage causes a page', async () => {
   let nth = 0;
-  net.ask = ({ host }) => {
+  fakeNetwork.ask = ({ host }) => {
     if (host !== USERS) return { status: 200 };
     nth += 1;
     return { status: nth === 3 ? 200 : 503 };
@@ -150,18 +150,18 @@ test('a partial outage causes a page', async () => {
 });
 
 test('a failing part of home causes a message but no page while users are served', async () => {
-  expect((await watched({ DescribeServices: silence() })).pages).toEqual([]);
+  expect((await watched({ DescribeServices: timeoutError() })).pages).toEqual([]);
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
 
 test('a message that Slack refuses is sent by the next run, without a second page', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   slack.answer = { ok: false, error: 'channel_not_found' };
   const { pages, run } = await watched();
   expect([pages.length, run.failure, types()]).toEqual([1, undefined, ['service-changed']]);
   slack.answer = { ok: true, channel: 'C0INCIDENT', ts: '1.2' };
-  vi.setSystemTime(Date.parse(later(60)));
-  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(later(60)));
+  vi.setSystemTime(Date.parse(timeAt(60)));
+  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(timeAt(60)));
   expect((await watched()).pages).toEqual([]);
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
@@ -171,34 +171,34 @@ test('a stopped database is an outage even if the health endpoint passes', async
 });
 
 test('a DNS resolver timeout is not reported as an outage', async () => {
-  net.resolve = () => new Error('ETIMEOUT');
+  fakeNetwork.resolve = () => new Error('ETIMEOUT');
   expect([(await watched()).pages, slack.posted, types()]).toEqual([[], [], []]);
 });
 
 test('an outage stays open when Route 53 fails over to a read-only standby', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   await watched();
-  net.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
-  net.ask = ({ host }) => (host === HOME ? new Error('ECONNRESET') : { status: 200 });
+  fakeNetwork.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
+  fakeNetwork.ask = ({ host }) => (host === HOME ? new Error('ECONNRESET') : { status: 200 });
   await watched({ DescribeDBClusters: clusters('stopped') });
   expect(types()).toEqual(['service-changed', 'watch-told']);
 });
 
 test('outage alerts are suppressed during a move and resume afterwards', async () => {
-  net.ask = () => ({ status: 503 });
-  const begun = [...approvedBy(60), fenceStep('fenced', 70), noReturn(80)];
-  useLedger((await found(begun, 600)).ledger);
+  fakeNetwork.ask = () => ({ status: 503 });
+  const begun = [...approvedAt(60), fenceStepDone('fenced', 70), noReturnAt(80)];
+  useLedger((await setUpReconciler(begun, 600)).ledger);
   expect([(await watched()).pages, slack.posted, types()]).toEqual([[], [], []]);
   expect(ledger.streams.get(ledger.placement('shop'))).toHaveLength(1);
-  useLedger((await found([...begun, end('succeeded', 400)], 600)).ledger);
-  net.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
+  useLedger((await setUpReconciler([...begun, operationEnded('succeeded', 400)], 600)).ledger);
+  fakeNetwork.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
   expect((await watched()).pages).toHaveLength(1);
   expect(decodeURIComponent(slack.posted.join())).toContain('failback');
   expect(slack.posted.join()).not.toContain('open-promote');
 });
 
 test('each approver gets the alert if the channel is archived', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   slack.answer = { ok: false, error: 'is_archived' };
   await watched();
   expect(slack.posted.flatMap((one) => new URLSearchParams(one).getAll('channel'))).toEqual([
@@ -210,33 +210,38 @@ test('each approver gets the alert if the channel is archived', async () => {
 });
 
 test('a pending request suppresses outage alerts only if it was made for that outage', async () => {
-  net.ask = () => ({ status: 503 });
-  useLedger((await found([], 60, [], planned('lost'))).ledger);
+  fakeNetwork.ask = () => ({ status: 503 });
+  useLedger((await setUpReconciler([], 60, [], buildPlanAndFacts('lost'))).ledger);
   expect((await watched()).pages).toEqual([]);
-  useLedger((await found([], 60, [], planned('healthy'))).ledger);
+  useLedger((await setUpReconciler([], 60, [], buildPlanAndFacts('healthy'))).ledger);
   expect((await watched()).pages).toHaveLength(1);
   expect(types()).toEqual(['service-changed', 'watch-told']);
-  const { plan, facts } = planned('healthy');
+  const { plan, facts } = buildPlanAndFacts('healthy');
   const expired = { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } } as const;
-  const asked = { round: 2, planHash: 'x', deadline: later(1_800), why: 'it expired', nonce: 'n', plan, facts };
+  const asked = { round: 2, planHash: 'x', deadline: timeAt(1_800), why: 'it expired', nonce: 'n', plan, facts };
   const again = [
-    timed({ type: 'approval-decided', by: 'muster', data: expired }, 900),
-    timed({ type: 'approval-asked', by: 'step:read-approval', data: asked }, 901),
+    eventAt({ type: 'approval-decided', by: 'muster', data: expired }, 900),
+    eventAt({ type: 'approval-asked', by: 'step:read-approval', data: asked }, 901),
   ];
-  useLedger((await found(again, 960, [], { plan, facts })).ledger);
+  useLedger((await setUpReconciler(again, 960, [], { plan, facts })).ledger);
   expect((await watched()).pages).toHaveLength(1);
 });
 
 test('after a failover, the outage alert says where the application now runs', async () => {
   useLedger(
-    (await found([...approvedBy(60), fenceStep('fenced', 70), noReturn(80), end('succeeded', 400)], 30)).ledger,
+    (
+      await setUpReconciler(
+        [...approvedAt(60), fenceStepDone('fenced', 70), noReturnAt(80), operationEnded('succeeded', 400)],
+        30,
+      )
+    ).ledger,
   );
   const evidence = { fails: ['users: 503'], works: [], looked: '5 of 5 checks in 42 s' };
-  const down = { service: 'not-served', was: 'served', since: later(0), ...evidence } as const;
+  const down = { service: 'not-served', was: 'served', since: timeAt(0), ...evidence } as const;
   const told = { channel: 'C0INCIDENT', ts: '1.2', service: 'not-served' } as const;
   await ledger.append(ledger.watch('shop'), () => ({ type: 'service-changed', by: 'muster', data: down }));
   await ledger.append(ledger.watch('shop'), () => ({ type: 'watch-told', by: 'muster', data: told }));
-  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(later(3_600)));
+  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(timeAt(3_600)));
   expect((await watched()).pages).toEqual([]);
   expect(slack.posted).toHaveLength(1);
   expect(decodeURIComponent(slack.posted[0] ?? '')).toMatch(/us-west-2 now/);
@@ -251,8 +256,8 @@ const DETACHED = {
 };
 
 test('broken replication is reported, but not during the outage that causes it', async () => {
-  useLedger(memoryLedger({ now: () => new Date(Date.now()).toISOString() }));
-  const first_ms = Math.ceil(Date.parse(later(0)) / FIVE_MINUTES_MS) * FIVE_MINUTES_MS;
+  useLedger(createMemoryLedger({ now: () => new Date(Date.now()).toISOString() }));
+  const first_ms = Math.ceil(Date.parse(timeAt(0)) / FIVE_MINUTES_MS) * FIVE_MINUTES_MS;
   const read = async (nth: number) => {
     const at_ms = first_ms + nth * FIVE_MINUTES_MS;
     vi.spyOn(Date, 'now').mockReturnValue(at_ms);
@@ -260,21 +265,21 @@ test('broken replication is reported, but not during the outage that causes it',
     await watched(DETACHED);
   };
   const posted = () => slack.posted.filter((one) => decodeURIComponent(one).includes('does not follow')).length;
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   for (const nth of [0, 1, 2]) await read(nth);
   expect([types()[0], posted()]).toEqual(['service-changed', 0]);
-  net.ask = () => ({ status: 200 });
+  fakeNetwork.ask = () => ({ status: 200 });
   for (const nth of [3, 4, 5]) await read(nth);
   expect(posted()).toBe(1);
 });
 
 test('recovery from a long outage posts a new message and removes the alert’s promote button', async () => {
   const evidence = { fails: ['users: 503'], works: [], looked: '5 of 5 checks in 42 s' };
-  const down = { service: 'not-served', was: 'served', since: later(0), ...evidence } as const;
+  const down = { service: 'not-served', was: 'served', since: timeAt(0), ...evidence } as const;
   const told = { channel: 'C0INCIDENT', ts: '0.9', service: 'not-served' } as const;
   await ledger.append(ledger.watch('shop'), () => ({ type: 'service-changed', by: 'muster', data: down }));
   await ledger.append(ledger.watch('shop'), () => ({ type: 'watch-told', by: 'muster', data: told }));
-  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(later(3_660)));
+  vi.spyOn(Date, 'now').mockReturnValue(Date.parse(timeAt(3_660)));
   await watched();
   const texts = slack.posted.map((one) => decodeURIComponent(one)).filter((one) => one.includes('healthy again'));
   expect(texts).toHaveLength(2);
@@ -283,11 +288,12 @@ test('recovery from a long outage posts a new message and removes the alert’s 
 });
 
 test('nothing is reported if a move begins during the checks', async () => {
-  useLedger((await found(approvedBy(60), 61, undefined, planned('healthy'))).ledger);
+  useLedger((await setUpReconciler(approvedAt(60), 61, undefined, buildPlanAndFacts('healthy'))).ledger);
   let probeCount = 0;
-  net.ask = ({ host }) => {
+  fakeNetwork.ask = ({ host }) => {
     const data = { step: 'preflight', outcome: 'done', detail: '' } as const;
-    if (host === USERS && ++probeCount === 3) ledger.put(ledger.op(ID), { type: 'step-done', by: 'muster', data });
+    if (host === USERS && ++probeCount === 3)
+      ledger.put(ledger.op(OPERATION_ID), { type: 'step-done', by: 'muster', data });
     return { status: 503 };
   };
   const { run, pages } = await watched();

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, vi } from 'vitest';
 import { runWatch } from '../../../../lambdas/features/watch/watch.ts';
-import { config, later } from '../../../core/fixture.ts';
-import { type Answer, fakeAws, inputsOf } from '../../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
-import { connect, net } from '../../web.ts';
+import { buildTestConfig, timeAt } from '../../../core/fixture.ts';
+import { type FakeAwsAnswer, fakeAws, listInputs } from '../../aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
 
-export const CONFIG = config(({ applications }) => void Reflect.deleteProperty(applications, 'blog'));
+export const CONFIG = buildTestConfig(({ applications }) => void Reflect.deleteProperty(applications, 'blog'));
 export const HOME = '192.0.2.1';
 export const USERS = '192.0.2.2';
 export const STANDBY = '192.0.2.3';
@@ -30,7 +30,7 @@ export const writerIn = (writer: string, members = ['us-east-1', 'us-west-2']) =
     },
   ],
 });
-const WELL: Readonly<Record<string, Answer>> = {
+const WELL: Readonly<Record<string, FakeAwsAnswer>> = {
   GetSecretValue: { SecretString: 'xoxb-1' },
   DescribeDBClusters: clusters('available'),
   DescribeGlobalClusters: writerIn('us-east-1'),
@@ -56,7 +56,7 @@ const WELL: Readonly<Record<string, Answer>> = {
 
 /** What Slack answers to each message, and the texts that it took. */
 export let slack: { answer: object; readonly posted: string[] };
-export let ledger: ReturnType<typeof memoryLedger>;
+export let ledger: ReturnType<typeof createMemoryLedger>;
 export function useLedger(other: typeof ledger): void {
   ledger = other;
 }
@@ -65,16 +65,17 @@ export function useLedger(other: typeof ledger): void {
 export function useWatchedShop(): void {
   beforeEach(() => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: new Date(later(0)) });
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: new Date(timeAt(0)) });
     slack = { answer: { ok: true, channel: 'C0INCIDENT', ts: '1.2' }, posted: [] };
     vi.spyOn(globalThis, 'fetch').mockImplementation(async (_, init) => {
       slack.posted.push(String(init?.body));
       return new Response(JSON.stringify(slack.answer));
     });
-    ledger = memoryLedger({ now: () => later(0) });
-    net.resolve = (_, name) => (name.includes('usw2') ? [STANDBY] : name.includes('elb') ? [HOME, USERS] : [USERS]);
-    net.ask = () => ({ status: 200 });
-    connect();
+    ledger = createMemoryLedger({ now: () => timeAt(0) });
+    fakeNetwork.resolve = (_, name) =>
+      name.includes('usw2') ? [STANDBY] : name.includes('elb') ? [HOME, USERS] : [USERS];
+    fakeNetwork.ask = () => ({ status: 200 });
+    stubNetwork();
   });
   afterEach(() => {
     vi.useRealTimers();
@@ -84,7 +85,7 @@ export function useWatchedShop(): void {
 
 /** One run, in which all waiting is passed over. `until`: it is left as it is then. */
 export async function watched(
-  answers: Readonly<Record<string, Answer>> = {},
+  answers: Readonly<Record<string, FakeAwsAnswer>> = {},
   until: () => boolean = () => false,
   deployed = CONFIG,
 ) {
@@ -101,7 +102,7 @@ export async function watched(
     await new Promise((resolve) => setImmediate(resolve));
     if (turn % 10 === 9) await vi.advanceTimersByTimeAsync(500);
   }
-  return { run, isDone, pages: inputsOf(calls, 'Publish') };
+  return { run, isDone, pages: listInputs(calls, 'Publish') };
 }
 export const types = (): readonly string[] =>
   (ledger.streams.get(ledger.watch('shop')) ?? []).map(({ event }) => event.type);

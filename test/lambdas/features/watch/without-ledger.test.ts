@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest';
-import { net } from '../../web.ts';
+import { fakeNetwork } from '../../web.ts';
 import { clusters, HOME, ledger, STANDBY, slack, useLedger, useWatchedShop, watched } from './watched-shop.ts';
 
 useWatchedShop();
@@ -22,7 +22,7 @@ test('a healthy application pages no one', async () => {
 
 test('a blip pages no one', async () => {
   const end_ms = Date.now() + 15_000;
-  net.ask = () => ({ status: Date.now() < end_ms ? 503 : 200 });
+  fakeNetwork.ask = () => ({ status: Date.now() < end_ms ? 503 : 200 });
   expect((await watched()).pages).toEqual([]);
 });
 
@@ -30,12 +30,12 @@ test('a ledger that fails for seconds of an outage sends no one to the scripts',
   const end_ms = Date.now() + 5_000;
   const failingLedger = ledger;
   useLedger({ ...ledger, append: (...args) => (Date.now() < end_ms ? failingLedger : workingLedger).append(...args) });
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   expect([(await watched()).pages, slack.posted]).toEqual([[], []]);
 });
 
 test('an outage pages as soon as SNS accepts it, and then every 15 minutes', async () => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   await watched({ Publish: new Error('refused') });
   expect((await watched()).pages).toMatchObject([{ Message: expect.stringContaining('docs/on-call/no-muster.md') }]);
   // One post, and the two edits that add and drop the line about the failed page.
@@ -45,6 +45,6 @@ test('an outage pages as soon as SNS accepts it, and then every 15 minutes', asy
 });
 
 test('a standby that answers in place of home, and reaches no writer, does not hide the outage', async () => {
-  net.resolve = (_, name) => (name.includes('use1') ? [HOME] : [STANDBY]);
+  fakeNetwork.resolve = (_, name) => (name.includes('use1') ? [HOME] : [STANDBY]);
   expect((await watched({ DescribeDBClusters: clusters('stopped') })).pages).toHaveLength(1);
 });

@@ -9,7 +9,7 @@ import type { Decision, Step, StepContext } from '../../../../lambdas/engine/run
 import { type SwitchObservation, switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';
 import type { SwitchChange } from '../../../../lambdas/traffic/client.ts';
 import { move, PUT_FLAG } from '../../../core/acts.ts';
-import { digest, ID } from '../../../core/fixture.ts';
+import { hashText, OPERATION_ID } from '../../../core/fixture.ts';
 import { switchChange } from '../../steps/switch-change.ts';
 import type { Beginning } from './ways.ts';
 
@@ -48,7 +48,7 @@ export class Aws {
 
   /** One round of the step that moves it. */
   async move(world: StepDependencies): Promise<StepResult['status']> {
-    const input = { operation: ID, step: this.mover };
+    const input = { operation: OPERATION_ID, step: this.mover };
     const moved = await (this.mover === 'switch-traffic'
       ? runStep(this.#traffic(), input, world)
       : runStep(this.#writer(), input, world));
@@ -59,7 +59,7 @@ export class Aws {
   needed() {
     const plan = this.#planned();
     const facts = { ...this.#from.facts, observedAt: this.#now() };
-    return { plan, planHash: hashPlan(plan, digest), facts, observationText: 'it was looked at again' } as const;
+    return { plan, planHash: hashPlan(plan, hashText), facts, observationText: 'it was looked at again' } as const;
   }
 
   #planned(): Plan {

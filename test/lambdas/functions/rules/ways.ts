@@ -4,8 +4,8 @@ import { ok } from '../../../../core/base/result.ts';
 import { createTerms, hashTerms, type Terms } from '../../../../core/engine/approvals/terms.ts';
 import { planFailback } from '../../../../core/plan/failback.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
-import { digest, config as example, planned } from '../../../core/fixture.ts';
-import { seenForHome } from '../../../core/way-home.ts';
+import { buildPlanAndFacts, buildTestConfig as example, hashText } from '../../../core/fixture.ts';
+import { buildFailbackTopology } from '../../../core/way-home.ts';
 
 /** What an operation moves, and where: the writer away or home, or, where there is no database, only the users. */
 export const WAYS = ['promote', 'failback', 'no-database'] as const;
@@ -30,8 +30,8 @@ function beginning(way: Way, kind: OperationKind, change: Parameters<typeof exam
   if (app === undefined) throw new Error('the example has the application shop');
   const result =
     kind === 'failback'
-      ? planFailback('shop', app, seenForHome(), hashTerms(terms, digest))
-      : ok(planned('lost', { terms }));
+      ? planFailback('shop', app, buildFailbackTopology(), hashTerms(terms, hashText))
+      : ok(buildPlanAndFacts('lost', { terms }));
   if (!result.ok) throw new Error(result.failure.sentence);
   return { way, config, terms, ...result.value };
 }

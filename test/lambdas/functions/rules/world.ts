@@ -16,8 +16,8 @@ import { preflight } from '../../../../lambdas/steps/preflight/step.ts';
 import { readApproval } from '../../../../lambdas/steps/read-approval/step.ts';
 import { report } from '../../../../lambdas/steps/report/step.ts';
 import { requestApproval } from '../../../../lambdas/steps/request-approval/step.ts';
-import { ID, opening, START } from '../../../core/fixture.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import { listRequestEvents, OPERATION_ID, START_TIME } from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 import { type Answer, Aws, type Called } from './aws.ts';
 import type { Beginning } from './ways.ts';
 
@@ -94,7 +94,7 @@ export class RulesWorld {
   /** What the functions hold: a deploy changes it in place. */
   readonly config: Config;
   readonly aws: Aws;
-  now_ms = Date.parse(START);
+  now_ms = Date.parse(START_TIME);
   /** As it was since those who run now began, the newest last. */
   #inForce: readonly Config[];
   readonly #setClock: (now_ms: number) => void;
@@ -115,13 +115,13 @@ export class RulesWorld {
       (called) => this.history.push(called),
     );
     const ledger = this.#ledger();
-    for (const { event } of opening(from.plan, from.facts, requester, from.terms).slice(0, 2)) {
-      ledger.put(ledger.op(ID), event);
+    for (const { event } of listRequestEvents(from.plan, from.facts, requester, from.terms).slice(0, 2)) {
+      ledger.put(ledger.op(OPERATION_ID), event);
     }
     for (const step of ['verify', 'report'] as const) {
-      ledger.put(ledger.op(ID), { type: 'step-started', by: 'x', data: { step, region: from.plan.to } });
+      ledger.put(ledger.op(OPERATION_ID), { type: 'step-started', by: 'x', data: { step, region: from.plan.to } });
     }
-    ledger.put(ledger.op(ID), {
+    ledger.put(ledger.op(OPERATION_ID), {
       type: 'step-done',
       by: 'step:verify',
       data: { step: 'verify', outcome: 'done', detail: 'seen' },
@@ -157,7 +157,7 @@ export class RulesWorld {
   }
 
   #ledger(point?: (isAfterWrite: boolean) => Promise<void>): MemoryLedger {
-    return memoryLedger({
+    return createMemoryLedger({
       now: () => this.now,
       streams: this.#streams,
       at: async (where, record) => {
@@ -215,7 +215,7 @@ export class RulesWorld {
   }
 
   async #press(press: Press, ledger: MemoryLedger): Promise<void> {
-    const operation = await loadOperation(this.#ledger(), ID);
+    const operation = await loadOperation(this.#ledger(), OPERATION_ID);
     const rounds = operation?.rounds ?? [];
     const round = press.round === 'first' ? rounds[0] : rounds.at(-1);
     const isDecision = press.choice === 'retry' || press.choice === 'skip';
@@ -228,7 +228,7 @@ export class RulesWorld {
     const stale = isDecision ? round?.nonce : (rounds.at(-2)?.nonce ?? 'n-0');
     const nonce = { right, stale, none: undefined }[press.nonce];
     const incoming = {
-      operation: ID,
+      operation: OPERATION_ID,
       slackUser: press.account,
       choice: press.choice,
       round: round?.round ?? 0,
@@ -266,26 +266,28 @@ export class RulesWorld {
         return `n-${this.#nonces}`;
       },
     };
-    const operation = await loadOperation(ledger, ID);
+    const operation = await loadOperation(ledger, OPERATION_ID);
     if (operation === undefined || operation.ended !== undefined) return;
     if (operation.rounds.length === 0) {
-      await requestApproval({ operation: ID, step: 'request-approval', token: 'token' }, world);
+      await requestApproval({ operation: OPERATION_ID, step: 'request-approval', token: 'token' }, world);
       return;
     }
     const isBegun = operation.steps.has(this.aws.mover);
-    const asked = isBegun ? 'done' : (await readApproval({ operation: ID, step: 'read-approval' }, world)).status;
+    const asked = isBegun
+      ? 'done'
+      : (await readApproval({ operation: OPERATION_ID, step: 'read-approval' }, world)).status;
     const ready = asked === 'done' && !isBegun && this.#from.way === 'failback' ? await this.#ready(world) : asked;
     if (ready === 'again' || ready === 'ask') return;
     const moved = ready === 'stop' ? 'stop' : await this.aws.move(world);
     if (moved === 'again' || !isHeard) return;
-    const ended = moved === 'done' ? (await report({ operation: ID, step: 'report' }, world)).status : 'stop';
-    if (ended === 'stop') await close({ operation: ID, step: 'close' }, world);
+    const ended = moved === 'done' ? (await report({ operation: OPERATION_ID, step: 'report' }, world)).status : 'stop';
+    if (ended === 'stop') await close({ operation: OPERATION_ID, step: 'close' }, world);
   }
 
   /** Home has its capacity, and from here on users notice: the real step asks people once more. */
   async #ready(world: PagingDependencies): Promise<StepResult['status']> {
-    const operation = await requireOperation(world, ID);
+    const operation = await requireOperation(world, OPERATION_ID);
     if (!operation.steps.has('scale-out')) await finishStep(world, operation, 'scale-out', 'done', 'home is ready');
-    return (await runStep(preflight, { operation: ID, step: 'preflight' }, world)).status;
+    return (await runStep(preflight, { operation: OPERATION_ID, step: 'preflight' }, world)).status;
   }
 }

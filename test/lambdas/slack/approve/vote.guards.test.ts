@@ -4,14 +4,22 @@ import { type NewEvent, toEvents } from '../../../../core/engine/ledger/ledger.t
 import { withDeletion } from '../../../../core/steps/delete-stale/stale.ts';
 import type { IncomingVote } from '../../../../lambdas/slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../../../lambdas/slack/approve/vote.ts';
-import { END } from '../../../core/acts.ts';
+import { END_OPERATION } from '../../../core/acts.ts';
 import { decide, FACTS, PLAN } from '../../../core/engine/rounds-fixture.ts';
-import { config, HOME, ID, later, NONCE, opening, STANDBY } from '../../../core/fixture.ts';
-import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
+import {
+  buildTestConfig,
+  HOME,
+  listRequestEvents,
+  NONCE,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 import { planFailback } from '../../steps/stale-fixture.ts';
 
 const APPROVAL: IncomingVote = {
-  operation: ID,
+  operation: OPERATION_ID,
   slackUser: 'U0BO',
   choice: 'approve',
   round: 1,
@@ -27,15 +35,15 @@ let ledger: MemoryLedger;
 let racingEvent: NewEvent | undefined;
 
 beforeEach(() => {
-  vi.useFakeTimers({ toFake: ['Date'], now: new Date(later(60)) });
+  vi.useFakeTimers({ toFake: ['Date'], now: new Date(timeAt(60)) });
   racingEvent = undefined;
-  ledger = memoryLedger({
+  ledger = createMemoryLedger({
     now: () => new Date().toISOString(),
     at: (point) => {
-      if (point === 'append' && racingEvent) ledger.put(ledger.op(ID), racingEvent);
+      if (point === 'append' && racingEvent) ledger.put(ledger.op(OPERATION_ID), racingEvent);
     },
   });
-  for (const { event } of opening(PLAN, FACTS)) ledger.put(ledger.op(ID), event);
+  for (const { event } of listRequestEvents(PLAN, FACTS)) ledger.put(ledger.op(OPERATION_ID), event);
 });
 afterEach(() => void vi.useRealTimers());
 
@@ -44,12 +52,12 @@ async function castVote(
   change: Partial<IncomingVote> = {},
   verifyVoter: VerifyVoter = async () => undefined,
 ): Promise<string | undefined> {
-  const context = { config: config(), environment: ENVIRONMENT, ledger, slack: {} as never };
+  const context = { config: buildTestConfig(), environment: ENVIRONMENT, ledger, slack: {} as never };
   return (await recordVote(context, { ...APPROVAL, ...change }, verifyVoter))?.code;
 }
 
 const readData = async (kind: 'vote' | 'abort'): Promise<readonly unknown[]> =>
-  toEvents(await ledger.read(ledger[kind](ID))).map(({ data }) => data);
+  toEvents(await ledger.read(ledger[kind](OPERATION_ID))).map(({ data }) => data);
 
 test.each<[string, Partial<IncomingVote>, string]>([
   ['an approval of a failover with the wrong region', { typedConfirmation: HOME }, 'typed-mismatch'],
@@ -92,15 +100,15 @@ test.each([
 
 test('a Retry names its pause, so that it cannot end a later one', async () => {
   const step = 'scale-out';
-  ledger.put(ledger.op(ID), {
+  ledger.put(ledger.op(OPERATION_ID), {
     type: 'step-paused',
     by: 'muster',
-    data: { step, why: '', deadline: later(900), nonce: NONCE },
+    data: { step, why: '', deadline: timeAt(900), nonce: NONCE },
   });
-  vi.setSystemTime(later(90));
+  vi.setSystemTime(timeAt(90));
 
   await castVote({ choice: 'retry', step });
-  expect(await readData('vote')).toMatchObject([{ accepted: true, pausedAt: later(60) }]);
+  expect(await readData('vote')).toMatchObject([{ accepted: true, pausedAt: timeAt(60) }]);
 });
 
 test('a listed person who is no approver cannot abort another’s request', async () => {
@@ -115,10 +123,10 @@ test('a second abort is accepted, and the first one stands', async () => {
 });
 
 test('an abort is refused once the operation is ending', async () => {
-  ledger.put(ledger.abort(ID), {
+  ledger.put(ledger.abort(OPERATION_ID), {
     type: 'no-return',
     by: 'step:close',
-    data: { step: 'close', act: END, how: 'ended' },
+    data: { step: 'close', act: END_OPERATION, how: 'ended' },
   });
   expect(await castVote({ choice: 'abort' })).toBe('operation-over');
 });

@@ -5,27 +5,34 @@ import type { StepDependencies } from '../../../../lambdas/engine/runner/depende
 import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts';
 import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { recordVote } from '../../../../lambdas/slack/approve/vote.ts';
-import { config, ID, later, NONCE, opening, planned } from '../../../core/fixture.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  listRequestEvents,
+  NONCE,
+  OPERATION_ID,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
 
-const CONFIG = config();
+const CONFIG = buildTestConfig();
 
 vi.useFakeTimers({ toFake: ['Date'] });
-beforeEach(() => void vi.setSystemTime(later(0)));
+beforeEach(() => void vi.setSystemTime(timeAt(0)));
 afterAll(() => void vi.useRealTimers());
 
 /** Bo presses 899 s after the draft; the deadline is second 900. What takes time takes it until `until`. */
 async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: number, isSettledFirst = false) {
-  vi.setSystemTime(later(899));
-  const ledger = memoryLedger({
+  vi.setSystemTime(timeAt(899));
+  const ledger = createMemoryLedger({
     now: () => new Date().toISOString(),
     at: (point) => {
-      if (point === 'append' && slow === 'writing') vi.setSystemTime(later(until));
+      if (point === 'append' && slow === 'writing') vi.setSystemTime(timeAt(until));
     },
   });
   const terms = createTerms(CONFIG, 'promote', 'shop');
-  const { plan, facts } = planned('lost', { terms });
-  for (const { event } of opening(plan, facts, 'ana', terms)) ledger.put(ledger.op(ID), event);
+  const { plan, facts } = buildPlanAndFacts('lost', { terms });
+  for (const { event } of listRequestEvents(plan, facts, 'ana', terms)) ledger.put(ledger.op(OPERATION_ID), event);
   const world: StepDependencies = {
     config: CONFIG,
     environment: ENVIRONMENT,
@@ -33,9 +40,9 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
     getNow_ms: Date.now,
     createNonce: () => 'n',
   };
-  const settle = async () => recordRoundIfDecided(world, await requireOperation(world, ID));
+  const settle = async () => recordRoundIfDecided(world, await requireOperation(world, OPERATION_ID));
   const incoming = {
-    operation: ID,
+    operation: OPERATION_ID,
     slackUser: 'U0BO',
     choice,
     round: 1,
@@ -47,11 +54,11 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
   };
   const context = { config: CONFIG, environment: ENVIRONMENT, ledger, slack: {} as never };
   const refusal = await recordVote(context, incoming, async () => {
-    if (slow === 'look-up') vi.setSystemTime(later(until));
+    if (slow === 'look-up') vi.setSystemTime(timeAt(until));
     if (isSettledFirst) await settle();
     return undefined;
   });
-  vi.setSystemTime(later(until + 1));
+  vi.setSystemTime(timeAt(until + 1));
   return [refusal?.code, (await settle()).rounds[0]?.decision?.outcome];
 }
 

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { createQueryHandler } from '../../../../lambdas/slack/commands/query.ts';
-import { config } from '../../../core/messages-world.ts';
+import { TEAM_CONFIG } from '../../../core/messages-world.ts';
 
 test.each([
   ['goes to the channel, for that person only, if the response fails', 'U0BO', false, 1],
@@ -11,6 +11,10 @@ test.each([
   const handle = createQueryHandler<'status'>(async function* () {
     yield { data: {}, text: 'shop is ready' };
   });
-  await handle({ config, slack } as never, {} as never, { payload: { user, channel: '', responseUrl: '' } } as never);
-  expect(slack.postEphemeral.mock.calls).toEqual(Array(count).fill([config.slack.channel, user, 'shop is ready']));
+  await handle(
+    { config: TEAM_CONFIG, slack } as never,
+    {} as never,
+    { payload: { user, channel: '', responseUrl: '' } } as never,
+  );
+  expect(slack.postEphemeral.mock.calls).toEqual(Array(count).fill([TEAM_CONFIG.slack.channel, user, 'shop is ready']));
 });

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { planOperation } from '../../../../lambdas/operations/draft.ts';
 import { showRefusal } from '../../../../lambdas/slack/commands/respond.ts';
 import { showPlan } from '../../../../lambdas/slack/commands/show-plan.ts';
-import { planned } from '../../../core/fixture.ts';
+import { buildPlanAndFacts } from '../../../core/fixture.ts';
 
 vi.mock('../../../../lambdas/operations/draft.ts', () => ({ planOperation: vi.fn() }));
 vi.mock('../../../../lambdas/slack/commands/respond.ts', () => ({ showRefusal: vi.fn() }));
@@ -12,7 +12,7 @@ test.each([
   ['drill shop live', 'promote', { drill: { isLive: true } }],
   ['take-out shop us-west-2', 'take-out', { rotation: { isOut: true, region: 'us-west-2' } }],
 ] as const)('if the dialog of /dr %s does not open, the advice names the same command', async (typed, kind, fields) => {
-  const plan = { ...planned('healthy').plan, kind, ...fields };
+  const plan = { ...buildPlanAndFacts('healthy').plan, kind, ...fields };
   vi.mocked(planOperation).mockResolvedValue({ ok: true, value: { draft: { choices: [{ plan }] } } } as never);
   const context = { ledger: { op: String, read: async () => [] } };
   const request = { person: { id: 'ana' }, payload: { triggerId: '1' }, inbound: { signed: { timestamp: '1' } } };

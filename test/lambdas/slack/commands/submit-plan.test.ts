@@ -7,17 +7,20 @@ import { handleUnfence } from '../../../../lambdas/slack/commands/unfence.ts';
 import type { RequestContext } from '../../../../lambdas/slack/context.ts';
 import type { SubmissionPayload } from '../../../../lambdas/slack/slack-payloads.ts';
 import { refusalOf } from '../../../../sandbox/rehearsal/refused.ts';
-import { config, ID, later, opening, timed } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf } from '../../aws.ts';
-import { found } from '../../reconciler/found.ts';
-import { end, lifted, lost, noReturn } from '../../reconciler/operations.ts';
-import { connect, net } from '../../web.ts';
+import { buildTestConfig, eventAt, listRequestEvents, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { fakeAws, listInputs } from '../../aws.ts';
+import { FORCED_PROMOTE, fenceLiftedAt, noReturnAt, operationEnded } from '../../reconciler/operations.ts';
+import { setUpReconciler } from '../../reconciler/set-up-reconciler.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
 
 const spec = COMMANDS.find(({ name }) => name === 'promote');
 /** Returns the draft after these checks of home. */
 const draftedFrom = (lookedAt: readonly string[]) => {
-  const { home, ...facts } = lost.facts;
-  return opening(lost.plan, home === undefined ? facts : { ...facts, home: { ...home, lookedAt } }).slice(0, 1);
+  const { home, ...facts } = FORCED_PROMOTE.facts;
+  return listRequestEvents(
+    FORCED_PROMOTE.plan,
+    home === undefined ? facts : { ...facts, home: { ...home, lookedAt } },
+  ).slice(0, 1);
 };
 const TYPED = { region: 'us-west-2', reason: 'home is gone' };
 const well = (user: string): SlackAccount => ({
@@ -29,8 +32,8 @@ const well = (user: string): SlackAccount => ({
 });
 
 beforeEach(() => {
-  net.resolve = () => new Error('no resolver answers');
-  connect();
+  fakeNetwork.resolve = () => new Error('no resolver answers');
+  stubNetwork();
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -47,7 +50,7 @@ async function submit(
     readonly shown?: number;
     readonly isChecking?: true;
     readonly operation?: string;
-    readonly events?: readonly ReturnType<typeof timed>[];
+    readonly events?: readonly ReturnType<typeof eventAt>[];
     readonly holder?: string;
     readonly terminal?: object;
     readonly isHeld?: boolean;
@@ -56,11 +59,11 @@ async function submit(
   } = {},
 ) {
   if (spec === undefined) throw new Error('there is the command promote');
-  const { user = 'U0ANA', seconds = 60, shown = 0, operation = ID, events = [] } = change;
-  const { world, ledger } = await found([], 0, []);
+  const { user = 'U0ANA', seconds = 60, shown = 0, operation = OPERATION_ID, events = [] } = change;
+  const { world, ledger } = await setUpReconciler([], 0, []);
   ledger.streams.clear();
-  for (const { event } of [...draftedFrom([later(0), later(5)].slice(0, change.looks ?? 2)), ...events])
-    ledger.put(ledger.op(ID), event);
+  for (const { event } of [...draftedFrom([timeAt(0), timeAt(5)].slice(0, change.looks ?? 2)), ...events])
+    ledger.put(ledger.op(OPERATION_ID), event);
   if (change.holder !== undefined) {
     ledger.put(ledger.app('shop'), {
       type: 'operation-started',
@@ -69,9 +72,10 @@ async function submit(
     });
   }
   if (change.isHeld === true) {
-    for (const { event } of opening(lost.plan, lost.facts)) ledger.put(ledger.op(change.holder ?? ''), event);
+    for (const { event } of listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts))
+      ledger.put(ledger.op(change.holder ?? ''), event);
   }
-  const base = config();
+  const base = buildTestConfig();
   const slack = {
     readAccount: async () => ({ ok: true, value: { ...well(user), ...change.account } }),
     listUserGroupMembers: async () => ({ ok: true, value: change.group ?? [] }),
@@ -92,9 +96,11 @@ async function submit(
     values: { ...TYPED, ...change.values },
   } as unknown as SubmissionPayload;
   const calls = fakeAws({ StartExecution: {} });
-  const answer = await submitPlan(context, spec, payload, Date.parse(later(seconds)), loadGroupVoteModal);
-  const written = (ledger.streams.get(ledger.op(ID)) ?? []).slice(1 + events.length).map(({ event }) => event);
-  return { answer, written, started: inputsOf(calls, 'StartExecution').length };
+  const answer = await submitPlan(context, spec, payload, Date.parse(timeAt(seconds)), loadGroupVoteModal);
+  const written = (ledger.streams.get(ledger.op(OPERATION_ID)) ?? [])
+    .slice(1 + events.length)
+    .map(({ event }) => event);
+  return { answer, written, started: listInputs(calls, 'StartExecution').length };
 }
 const errorsOf = (answer: Awaited<ReturnType<typeof submit>>['answer']): string => JSON.stringify(answer);
 
@@ -126,7 +132,7 @@ describe('the dialog’s submission', () => {
     ['for an unknown operation', { operation: 'promote-shop-20261120-2314-ffff' }, refusalOf('draft-gone')],
     [
       'for an operation that has ended',
-      { events: [end('declined', 50)] },
+      { events: [operationEnded('declined', 50)] },
       refusalOf('operation-over', { outcome: 'declined' }),
     ],
   ])('a submission %s starts nothing', async (_, change, why) => {
@@ -136,7 +142,7 @@ describe('the dialog’s submission', () => {
   });
   test.each<[string, string, Parameters<typeof submit>[0]]>([
     ['an old plan', 'update', { seconds: 901 }],
-    ['an ended operation', 'update', { events: [end('declined', 50)] }],
+    ['an ended operation', 'update', { events: [operationEnded('declined', 50)] }],
     ['a mistyped region', 'errors', { values: { region: 'us-west-1' } }],
     ['a pending check of home', 'errors', { seconds: 20, looks: 1 }],
   ])('the command line is asked again only if that can help: %s gets %s', async (_, action, change) => {
@@ -154,11 +160,14 @@ describe('the dialog’s submission', () => {
     expect(await submit({ holder: other })).toMatchObject({ answer: null, started: 1 });
   });
   test('submitting an outdated dialog shows the current plan instead of starting', async () => {
-    const again = timed(
+    const again = eventAt(
       {
         type: 'draft-seen-again',
         by: 'muster',
-        data: { choices: [{ choice: 'proposed', plan: lost.plan, planHash: 'h', facts: lost.facts }], isNews: true },
+        data: {
+          choices: [{ choice: 'proposed', plan: FORCED_PROMOTE.plan, planHash: 'h', facts: FORCED_PROMOTE.facts }],
+          isNews: true,
+        },
       },
       30,
     );
@@ -176,7 +185,10 @@ describe('the dialog’s submission', () => {
     expect((await submit({ group: ['U0ANA', 'U0BO'] })).written[0]?.data).not.toHaveProperty('notCounted');
   });
   test('submitting the request dialog twice records only one request', async () => {
-    const requested = timed({ type: 'operation-requested', by: 'ana', data: { reason: 'r', choice: 'proposed' } }, 40);
+    const requested = eventAt(
+      { type: 'operation-requested', by: 'ana', data: { reason: 'r', choice: 'proposed' } },
+      40,
+    );
     expect(await submit({ events: [requested], seconds: 2_000 })).toMatchObject({
       answer: null,
       written: [],
@@ -186,11 +198,11 @@ describe('the dialog’s submission', () => {
 });
 
 describe('unfence', () => {
-  test.each<[string, readonly ReturnType<typeof timed>[]]>([
-    ['came to nothing', [end('failed', 400)]],
-    ['was lifted since', [noReturn(80), end('failed', 400), lifted(450)]],
+  test.each<[string, readonly ReturnType<typeof eventAt>[]]>([
+    ['came to nothing', [operationEnded('failed', 400)]],
+    ['was lifted since', [noReturnAt(80), operationEnded('failed', 400), fenceLiftedAt(450)]],
   ])('`/dr unfence` is refused when the last fence %s', async (_, events) => {
-    const yes = timed(
+    const yes = eventAt(
       {
         type: 'approval-decided',
         by: 'muster',
@@ -198,7 +210,7 @@ describe('unfence', () => {
       },
       60,
     );
-    const { world, ledger } = await found([yes, ...events], 500);
+    const { world, ledger } = await setUpReconciler([yes, ...events], 500);
     const before = ledger.streams.size;
     const said: string[] = [];
     const slack = {
@@ -207,7 +219,12 @@ describe('unfence', () => {
         return { ok: true, value: null };
       },
     };
-    const context = { config: config(), environment: world.environment, ledger, slack } as unknown as RequestContext;
+    const context = {
+      config: buildTestConfig(),
+      environment: world.environment,
+      ledger,
+      slack,
+    } as unknown as RequestContext;
     const request = { payload: { kind: 'command', user: 'U0BO' }, inbound: {}, viewId: 'V' };
     await handleUnfence(
       context,

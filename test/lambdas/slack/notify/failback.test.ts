@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
-import { ID, over, Streams } from '../../../core/messages-world.ts';
+import { endedPromote, OPERATION_ID, OperationStreams } from '../../../core/messages-world.ts';
 import { NotifyWorld } from '../../notify-world.ts';
 
 afterEach(() => {
@@ -10,14 +10,14 @@ afterEach(() => {
 const FAILBACK_ID = 'failback-shop-20261120-2330-1b2c';
 
 /** Gives the application's lock to a failback. */
-function addFailback(streams: Streams, outcome: EventData['operation-ended']['outcome'] | 'open'): void {
+function addFailback(streams: OperationStreams, outcome: EventData['operation-ended']['outcome'] | 'open'): void {
   const [draft] = streams.events();
   if (draft?.type !== 'operation-drafted') throw new Error('nothing was drafted');
   const choices = draft.data.choices.map(({ plan, ...choice }) => ({
     ...choice,
     plan: { ...plan, kind: 'failback', from: plan.to, to: plan.from } as const,
   }));
-  const failback = new Streams(FAILBACK_ID)
+  const failback = new OperationStreams(FAILBACK_ID)
     .op('operation-drafted', { ...draft.data, kind: 'failback', choices })
     .request();
   if (outcome !== 'open') failback.op('operation-ended', { outcome, why: '' });
@@ -34,12 +34,12 @@ test.each([
 ] as const)(
   'when home recovers with the failback state "%s", %i messages suggest a failback',
   async (failback, count) => {
-    const streams = over().op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false });
+    const streams = endedPromote().op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false });
     if (failback !== 'none') addFailback(streams, failback);
     const world = new NotifyWorld(streams);
     await world.draw();
     expect(world.replies().filter(({ text }) => text.includes('until you move it home'))).toHaveLength(count);
-    const members = [{ application: 'shop', wave: 1, operation: ID }];
+    const members = [{ application: 'shop', wave: 1, operation: OPERATION_ID }];
     await world.drawGroup({ id: 'promote-all-20261120-2314-7f3a', name: 'all', members, leftOut: [] });
     expect(world.replies().filter(({ text }) => text.includes('until you move each home'))).toHaveLength(count);
   },

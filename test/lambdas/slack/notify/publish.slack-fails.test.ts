@@ -5,7 +5,14 @@ import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { SlackCallError } from '../../../../lambdas/slack/notify/call-errors.ts';
 import { withChannelWarning } from '../../../../lambdas/slack/notify/direct.ts';
 import { shownBy } from '../../../../sandbox/rehearsal/seen.ts';
-import { asked, config, ID, over, Streams, underWay } from '../../../core/messages-world.ts';
+import {
+  endedPromote,
+  OPERATION_ID,
+  OperationStreams,
+  requestedPromote,
+  runningPromote,
+  TEAM_CONFIG,
+} from '../../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../../notify-world.ts';
 
 afterEach(() => {
@@ -15,7 +22,7 @@ afterEach(() => {
 
 describe('notify during Slack failures', () => {
   test('notify throws while Slack is down and posts the message on retry', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 60_000, '503');
     await expect(world.draw()).rejects.toThrow(/slack-down/);
@@ -26,7 +33,7 @@ describe('notify during Slack failures', () => {
   });
 
   test('notify gives up on an unresponsive Slack within ten seconds', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 3_600_000, 'hang');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
@@ -34,17 +41,17 @@ describe('notify during Slack failures', () => {
   });
 
   test('notify throws with the retry delay instead of waiting out a long rate limit', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     world.simulated.faults.onCall('chat.postMessage', 1, 'ratelimited');
     await expect(world.draw()).rejects.toMatchObject({ failure: { kind: 'rate-limited', retry_s: 30 } });
     expect(world.calls('chat.postMessage')).toHaveLength(1);
   });
 
   test('a rate-limited final message is posted exactly once on retry', async () => {
-    const well = new NotifyWorld(over());
+    const well = new NotifyWorld(endedPromote());
     await well.draw();
     const nth = well.calls('chat.postMessage').length;
-    const world = new NotifyWorld(over());
+    const world = new NotifyWorld(endedPromote());
     world.simulated.faults.onCall('chat.postMessage', nth, 'ratelimited');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     const before = world.replies().length;
@@ -56,7 +63,7 @@ describe('notify during Slack failures', () => {
   });
 
   test('a failed update of a message is retried later, and no new message is posted', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     world.streams.vote('bo', 'approve');
     world.simulated.faults.onCall('chat.update', 1, 'ratelimited');
@@ -66,12 +73,12 @@ describe('notify during Slack failures', () => {
   });
 
   test('a self-test counts as delivered only after Slack has accepted an edit of its message', async () => {
-    const streams = new Streams();
+    const streams = new OperationStreams();
     const choices = [{ choice: 'proposed', planHash: 'hash', ...createSelfTestPlan('us-west-2') }] as const;
-    for (const event of asked().events(`op#us-west-2#${ID}`))
+    for (const event of requestedPromote().events(`op#us-west-2#${OPERATION_ID}`))
       streams.op(event.type, event.type === 'operation-drafted' ? { ...event.data, choices } : event.data);
     const world = new NotifyWorld(streams);
-    const listViewTypes = (): string[] => streams.events(world.ledger.view(ID)).map(({ type }) => type);
+    const listViewTypes = (): string[] => streams.events(world.ledger.view(OPERATION_ID)).map(({ type }) => type);
     world.simulated.faults.onCall('chat.update', 1, 'ratelimited');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(listViewTypes()).toEqual(['message-posted']);
@@ -81,7 +88,7 @@ describe('notify during Slack failures', () => {
   });
 
   test('a failed thread reply is posted on retry', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     world.simulated.faults.onCall('chat.postMessage', 2, 'ratelimited');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(world.replies()).toEqual([]);
@@ -91,7 +98,7 @@ describe('notify during Slack failures', () => {
   });
 
   test('a thread message is sent once, even if recording it in the ledger failed', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const { append } = world.ledger;
     const throttled = vi.spyOn(world.ledger, 'append').mockImplementation(async (stream, decide) => {
       if (world.replies().length > 0) throw new Error('ThrottlingException');
@@ -109,9 +116,9 @@ describe('notify during Slack failures', () => {
     const texts = (world: NotifyWorld) => [...world.roots(), ...world.replies()].map(({ text }) => text);
 
     test.each([1, 2, 3])('message %i is not posted twice when Slack’s response is lost', async (nth) => {
-      const undisturbed = new NotifyWorld(asked());
+      const undisturbed = new NotifyWorld(requestedPromote());
       await undisturbed.draw();
-      const world = new NotifyWorld(asked());
+      const world = new NotifyWorld(requestedPromote());
       // The client itself tries again once.
       for (const lost of [nth, nth + 1]) world.simulated.faults.onCall('chat.postMessage', lost, 'effect-then-hang');
       await world.draw().catch(() => world.draw());
@@ -119,7 +126,7 @@ describe('notify during Slack failures', () => {
     });
 
     test('a retry posts no duplicate lines when new events arrived in between', async () => {
-      const world = new NotifyWorld(underWay());
+      const world = new NotifyWorld(runningPromote());
       for (const lost of [2, 3]) world.simulated.faults.onCall('chat.postMessage', lost, 'effect-then-hang');
       await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
       const told = world.replies().map(({ text }) => text);
@@ -134,7 +141,7 @@ describe('notify during Slack failures', () => {
 
   test('the main message is still updated when Slack permanently rejects thread replies', async () => {
     const log = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const post = world.slack.postMessage;
     world.slack.postMessage = (channel, message, how) =>
       how?.threadTs === undefined
@@ -152,7 +159,7 @@ describe('notify during Slack failures', () => {
 
   test('a message falls back to simpler blocks when Slack rejects its layout', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const post = world.slack.postMessage;
     const sent: number[] = [];
     world.slack.postMessage = (channel, message, thread) => {
@@ -177,7 +184,7 @@ describe('notify during Slack failures', () => {
   });
 
   test('notify fails with `not_in_channel` when Muster is not in the channel', async () => {
-    const world = new NotifyWorld(underWay());
+    const world = new NotifyWorld(runningPromote());
     world.slack.postMessage = () =>
       Promise.resolve({ ok: false, failure: { kind: 'rejected', code: 'not_in_channel', why: 'not_in_channel' } });
     await expect(world.draw()).rejects.toMatchObject({ failure: { code: 'not_in_channel' } });
@@ -185,7 +192,7 @@ describe('notify during Slack failures', () => {
 });
 
 test('final thread replies are not repeated when their ledger record was lost', async () => {
-  const world = new NotifyWorld(over());
+  const world = new NotifyWorld(endedPromote());
   await world.draw();
   const view = world.ledger.view(world.streams.id);
   const records = world.streams.records.get(view) ?? [];
@@ -203,13 +210,13 @@ test('final thread replies are not repeated when their ledger record was lost', 
 });
 
 test('the warning about an unusable channel omits the fix beside buttons', () => {
-  const streams = underWay().op('step-paused', {
+  const streams = runningPromote().op('step-paused', {
     step: 'scale-out',
     why: 'no task starts',
     deadline: '2027',
     nonce: 'n',
   });
-  const message = renderRootMessage(streams.operation(), config, streams.now);
-  expect(JSON.stringify(withChannelWarning(message, config))).toMatch(/Muster cannot write in <#\w+>\./);
-  expect(JSON.stringify(withChannelWarning({ ...message, blocks: [] }, config))).toContain('unarchive it');
+  const message = renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now);
+  expect(JSON.stringify(withChannelWarning(message, TEAM_CONFIG))).toMatch(/Muster cannot write in <#\w+>\./);
+  expect(JSON.stringify(withChannelWarning({ ...message, blocks: [] }, TEAM_CONFIG))).toContain('unarchive it');
 });

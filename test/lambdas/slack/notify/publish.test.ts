@@ -3,7 +3,13 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { SlackCallError } from '../../../../lambdas/slack/notify/call-errors.ts';
 import { isUpdatePublished } from '../../../../lambdas/slack/notify/publish.ts';
 import { listOperationUpdates } from '../../../../lambdas/slack/notify/stream-updates.ts';
-import { asked, ID, over, Streams, underWay } from '../../../core/messages-world.ts';
+import {
+  endedPromote,
+  OPERATION_ID,
+  OperationStreams,
+  requestedPromote,
+  runningPromote,
+} from '../../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../../notify-world.ts';
 
 afterEach(() => {
@@ -73,13 +79,13 @@ describe('operations affected by a DynamoDB stream batch', () => {
 
 describe('rendering an operation in Slack', () => {
   test('a draft shows nothing in the channel', async () => {
-    const world = new NotifyWorld(new Streams().draft());
+    const world = new NotifyWorld(new OperationStreams().draft());
     await world.draw();
     expect(world.roots()).toEqual([]);
   });
 
   test('an operation gets one channel message, with its events in the thread', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     await world.draw();
     expect(world.roots()).toHaveLength(1);
@@ -95,7 +101,7 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('approval buttons appear only after Muster has tried to post the plan', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const post = world.slack.postMessage;
     const shown: string[] = [];
     world.slack.postMessage = (channel, message, how) => {
@@ -110,7 +116,7 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('a vote cast while the plan is being posted appears in the first message update', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const { postMessage, updateMessage: update } = world.slack;
     const phases: (string | undefined)[] = [];
     world.slack.postMessage = (channel, message, how) => {
@@ -127,7 +133,7 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('a different Lambda instance updates the operation’s existing message', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     world.streams.pass(30).vote('bo', 'approve');
     await world.draw(new Map());
@@ -138,7 +144,7 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('rapid changes are combined into one message update every 2.5 s', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     const first_ms = world.calls('chat.postMessage')[0]?.at_ms ?? 0;
     world.streams.approve().start('preflight').done('preflight', 'holds');
@@ -154,7 +160,7 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('a delayed message update includes events that arrived during the delay', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     world.streams.vote('bo', 'approve');
     world.clock.after(1_000, () =>
@@ -168,12 +174,12 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('an operation’s message is corrected after a stale update overwrites it', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     let late = 0;
     // The state changes after the slow environment has read and before it draws; its update takes its time.
     world.meanwhile = (stream) => {
-      if (stream === `op#us-west-2#${ID}` && late++ === 0)
+      if (stream === `op#us-west-2#${OPERATION_ID}` && late++ === 0)
         world.clock.after(1, () =>
           world.streams.op('operation-ended', { outcome: 'aborted', why: 'Chen Wei aborted it' }),
         );
@@ -185,7 +191,7 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('a redraw after the backup’s deadline says that it has passed', async () => {
-    const world = new NotifyWorld(over());
+    const world = new NotifyWorld(endedPromote());
     await world.draw();
     for (let hour = 0; hour < 30; hour += 1) await world.during(world.clock.sleep(3_500_000));
     await world.redraw();
@@ -193,14 +199,14 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('two concurrent Lambda instances post only one message', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.drawTwice();
     expect(world.roots()).toHaveLength(1);
     expect(world.view().filter((data) => 'ts' in data)).toHaveLength(1);
   });
 
   test('if Slack posts two root messages, one is used, and the other links to it', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     const post = world.slack.postMessage;
     world.slack.postMessage = (channel, message, { dedupeKey: _, ...how } = {}) => post(channel, message, how);
     await world.drawTwice();
@@ -208,12 +214,12 @@ describe('rendering an operation in Slack', () => {
     expect(posted).toHaveLength(1);
     expect(world.roots()).toHaveLength(2);
     const other = world.roots().find((message) => message.ts !== (posted[0] as { ts: string }).ts);
-    expect(other?.text).toContain(ID);
+    expect(other?.text).toContain(OPERATION_ID);
     expect(other?.blocks).toEqual([]);
   });
 
   test('a deleted message is replaced by a new one that refers to it', async () => {
-    const world = new NotifyWorld(asked());
+    const world = new NotifyWorld(requestedPromote());
     await world.draw();
     const [first] = world.roots();
     if (first === undefined) throw new Error('nothing was posted');
@@ -234,14 +240,14 @@ describe('rendering an operation in Slack', () => {
   });
 
   test('the report is attached below the final message within a minute', async () => {
-    const world = new NotifyWorld(over());
+    const world = new NotifyWorld(endedPromote());
     await world.draw();
     await world.during(world.clock.sleep(2_000));
     const [end, report, ...more] = world.replies().slice(-2);
     expect([end?.text.slice(0, 6), report?.text, more]).toEqual(['DONE: ', '', []]);
     expect(report?.files).toHaveLength(2);
     const files = world.replies().flatMap((message) => message.files);
-    expect(files.map(({ name }) => name)).toEqual([`${ID}.html`, `${ID}.md`]);
+    expect(files.map(({ name }) => name)).toEqual([`${OPERATION_ID}.html`, `${OPERATION_ID}.md`]);
     const [page = '', markdown = ''] = files.map(({ content }) => new TextDecoder().decode(content));
     expect(page).toMatch(/^<!doctype html>.*<\/html>\n$/s);
     expect(markdown).toContain('| Bo Larsen | approver |');
@@ -252,18 +258,18 @@ describe('rendering an operation in Slack', () => {
 
   test('a permanently rejected report upload is recorded as refused', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
-    const world = new NotifyWorld(over());
+    const world = new NotifyWorld(endedPromote());
     world.slack.attachFiles = async () => ({
       ok: false,
       failure: { kind: 'rejected', code: 'file_uploads_disabled', why: 'file_uploads_disabled' },
     });
     await world.draw();
-    const said = world.streams.events(`view#us-west-2#${ID}`).find(({ type }) => type === 'report-attached');
+    const said = world.streams.events(`view#us-west-2#${OPERATION_ID}`).find(({ type }) => type === 'report-attached');
     expect(said?.data).toEqual({ refused: 'file_uploads_disabled' });
   });
 
   test('a failed report upload is retried', async () => {
-    const world = new NotifyWorld(over());
+    const world = new NotifyWorld(endedPromote());
     for (const nth of [1, 2]) world.simulated.faults.onCall('files.completeUploadExternal', nth, '503');
     await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(
@@ -280,7 +286,7 @@ describe('rendering an operation in Slack', () => {
 });
 
 test('two paused steps request a decision one after the other, once each', async () => {
-  const world = new NotifyWorld(underWay().start('scale-out'));
+  const world = new NotifyWorld(runningPromote().start('scale-out'));
   const listCalls = async () => {
     await world.draw();
     return world
@@ -303,7 +309,7 @@ test('two paused steps request a decision one after the other, once each', async
 });
 
 test('a pause notification has buttons until the step resumes', async () => {
-  const world = new NotifyWorld(underWay().start('scale-out'));
+  const world = new NotifyWorld(runningPromote().start('scale-out'));
   await world.draw();
   world.streams.pass(60).op('step-paused', { step: 'scale-out', why: 'no task', deadline: '2027', nonce: 'n' });
   const readQuestion = async (): Promise<string> => {

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { SlackCallError } from '../../../../lambdas/slack/notify/call-errors.ts';
 import type { SlackChannel } from '../../../../simulator/slack/model.ts';
-import { asked, Streams, underWay } from '../../../core/messages-world.ts';
+import { OperationStreams, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { NotifyWorld } from '../../notify-world.ts';
 
 afterEach(() => {
@@ -15,7 +15,7 @@ function changeChannel({ simulated: { workspace } }: NotifyWorld, change: Partia
 }
 
 /** The channel of muster.yaml is archived, or changed in another way. */
-function archived(streams: Streams, change: Partial<SlackChannel> = { isArchived: true }) {
+function archived(streams: OperationStreams, change: Partial<SlackChannel> = { isArchived: true }) {
   vi.spyOn(console, 'error').mockImplementation(() => undefined);
   const world = new NotifyWorld(streams);
   const { workspace } = world.simulated;
@@ -35,7 +35,7 @@ function archived(streams: Streams, change: Partial<SlackChannel> = { isArchived
 }
 
 test('each approver gets one direct message per round when the channel is archived', async () => {
-  const { world, asks } = archived(asked());
+  const { world, asks } = archived(requestedPromote());
   await world.draw();
   await world.draw(new Map());
   // The requester has the operation's own message.
@@ -44,10 +44,10 @@ test('each approver gets one direct message per round when the channel is archiv
 });
 
 test('approvers are asked directly if the requester has no Slack account', async () => {
-  const [draft] = asked().events();
+  const [draft] = requestedPromote().events();
   if (draft?.type !== 'operation-drafted') throw new Error('it begins with the draft');
   const requester = { requester: 'pat', requesterSlack: 'arn:aws:iam::111122223333:user/pat' };
-  const streams = new Streams().op('operation-drafted', { ...draft.data, ...requester });
+  const streams = new OperationStreams().op('operation-drafted', { ...draft.data, ...requester });
   const { world, asks } = archived(streams.request().ask());
   await world.draw();
   expect([...asks.keys()]).toEqual(['U0ANA', 'U0BO', 'U0CHEN']);
@@ -55,7 +55,7 @@ test('approvers are asked directly if the requester has no Slack account', async
 });
 
 test('a failed direct message is retried without messaging the other approvers again', async () => {
-  const { world } = archived(asked());
+  const { world } = archived(requestedPromote());
   // The channel, the requester, the thread, and then the approvers.
   world.simulated.faults.onCall('chat.postMessage', 5, 'ratelimited');
   await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
@@ -65,7 +65,7 @@ test('a failed direct message is retried without messaging the other approvers a
 });
 
 test('direct approval requests lose their buttons once the round is decided', async () => {
-  const { world } = archived(asked());
+  const { world } = archived(requestedPromote());
   await world.draw();
   const updated: number[] = [];
   const { updateMessage: update } = world.slack;
@@ -94,7 +94,7 @@ test.each([
   ['ekm_access_denied', /encryption key/],
   ['an_error_of_next_year', /an_error_of_next_year/],
 ])('the Slack error %s sends the request by direct message and tells the requester why', async (restriction, fix) => {
-  const { world, asks } = archived(asked(), { restriction } as Partial<SlackChannel>);
+  const { world, asks } = archived(requestedPromote(), { restriction } as Partial<SlackChannel>);
   await world.draw();
   expect([asks.get('U0BO'), asks.get('U0CHEN')]).toEqual([[true], [true]]);
   const { messages } = world.simulated.workspace;
@@ -108,7 +108,7 @@ test.each<Partial<SlackChannel>>([
   { restriction: 'ekm_access_denied' },
   { restriction: 'restricted_action_read_only_channel' },
 ])('an operation switches to direct messages when the channel changes to %o', async (change) => {
-  const { world } = archived(asked(), {});
+  const { world } = archived(requestedPromote(), {});
   await world.draw();
   changeChannel(world, change);
   world.streams.vote('bo', 'approve');
@@ -119,7 +119,7 @@ test.each<Partial<SlackChannel>>([
 });
 
 test('each approver gets one direct message per pause when the channel is archived', async () => {
-  const { world, asks } = archived(underWay());
+  const { world, asks } = archived(runningPromote());
   const pause = (nonce: string) =>
     world.streams.pass(60).op('step-paused', { step: 'scale-out', why: 'no task starts', deadline: '2027', nonce });
   await world.draw();
@@ -136,7 +136,7 @@ test('each approver gets one direct message per pause when the channel is archiv
 
 test('approvers are asked directly about a pause that outlasts a round', async () => {
   const pause = { step: 'scale-out', why: 'no task starts', deadline: '2027', nonce: 'n' } as const;
-  const { world, asks } = archived(underWay().op('step-paused', pause).pass(60).ask('the failover is stuck'));
+  const { world, asks } = archived(runningPromote().op('step-paused', pause).pass(60).ask('the failover is stuck'));
   await world.draw();
   expect(asks.get('U0BO')).toEqual([true]);
   world.streams.op('approval-decided', { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } });
@@ -145,7 +145,7 @@ test('approvers are asked directly about a pause that outlasts a round', async (
 });
 
 test('a pause that just missed the first direct message is announced in its thread', async () => {
-  const { world } = archived(underWay());
+  const { world } = archived(runningPromote());
   await world.draw();
   // The ledger's clock has not moved, so the pause is older than the message.
   world.streams.op('step-paused', { step: 'scale-out', why: 'no task starts', deadline: '2027', nonce: 'n' });

@@ -3,31 +3,31 @@ import type { DatabaseObserved } from '../../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../../core/base/observed.ts';
 import type { Note } from '../../../../core/engine/runner/notes.ts';
 import { awaitSync, decideSync } from '../../../../lambdas/steps/await-sync/step.ts';
-import { approvedOperation, HOME, later, members, timed } from '../../../core/fixture.ts';
-import { movedAtHome, plannedHome, shopHome } from '../../../core/way-home.ts';
+import { approvedOperation, eventAt, HOME, listMembers, timeAt } from '../../../core/fixture.ts';
+import { buildFailbackPlanAndFacts, movedAtHome, shopHome } from '../../../core/way-home.ts';
 
 /** Below 1,000 ms for 5 minutes, as muster.yaml has it where it says nothing else. */
 const NOW = 4_000;
 const noted = (note: Note, seconds: number) =>
-  timed({ type: 'step-noted', by: 'step:await-sync', data: { step: 'await-sync', note } }, seconds);
+  eventAt({ type: 'step-noted', by: 'step:await-sync', data: { step: 'await-sync', note } }, seconds);
 const context = (notes: readonly ReturnType<typeof noted>[] = [], elapsed_s = 3_900) => ({
   app: shopHome(),
-  operation: approvedOperation(notes, plannedHome()),
-  now_ms: Date.parse(later(NOW)),
+  operation: approvedOperation(notes, buildFailbackPlanAndFacts()),
+  now_ms: Date.parse(timeAt(NOW)),
   elapsed_s,
 });
-const since = (seconds: number) => noted({ kind: 'in-sync', since: later(seconds) }, seconds);
+const since = (seconds: number) => noted({ kind: 'in-sync', since: timeAt(seconds) }, seconds);
 const home = (change: Partial<DatabaseObserved> = {}): Observed<DatabaseObserved> => known(movedAtHome(change));
 const lag = (lag_ms: number, age_s = 10) => home({ lag: known({ lag_ms, age_s }) });
 const standby = (change: object) => {
   const { standbyCluster } = movedAtHome();
   return standbyCluster.known ? home({ standbyCluster: known({ ...standbyCluster.value, ...change }) }) : home();
 };
-const copying = members('standby').map((one) =>
+const copying = listMembers('standby').map((one) =>
   one.region === HOME ? { ...one, synchronization: 'pending-resync' as const } : one,
 );
 
-const NO_STORES = { stores: [], backfillEvidence: [], earliestWriteAt: later(0) };
+const NO_STORES = { stores: [], backfillEvidence: [], earliestWriteAt: timeAt(0) };
 
 describe('decideSync', () => {
   test('the database counts as in sync after five minutes of low lag', () => {
@@ -46,12 +46,12 @@ describe('decideSync', () => {
     const data = {
       step: 'await-sync',
       why: 'a bucket',
-      deadline: later(9_000),
+      deadline: timeAt(9_000),
       nonce: '',
       ...(canSkip && { canSkip }),
     } as const;
-    const paused = timed({ type: 'step-paused', by: 'step:await-sync', data }, 100);
-    const detached = home({ members: members('standby').filter(({ region }) => region !== HOME) });
+    const paused = eventAt({ type: 'step-paused', by: 'step:await-sync', data }, 100);
+    const detached = home({ members: listMembers('standby').filter(({ region }) => region !== HOME) });
     expect(decideSync(detached, context([paused]))).toEqual({
       do: 'pause',
       why: expect.stringContaining('Abort'),
@@ -59,7 +59,7 @@ describe('decideSync', () => {
     });
   });
   test('does not wait for sync when home is already the writer', () => {
-    const seen = home({ members: members('home') });
+    const seen = home({ members: listMembers('home') });
     expect(decideSync(seen, context())).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
 
@@ -85,7 +85,7 @@ describe('decideSync', () => {
     ).toEqual([]);
   });
   test('pauses when the home database has left the global cluster', () => {
-    const left = home({ members: members('standby').filter(({ region }) => region !== HOME) });
+    const left = home({ members: listMembers('standby').filter(({ region }) => region !== HOME) });
     const { standbyCluster } = movedAtHome();
     const kept = standbyCluster.known ? known({ ...standbyCluster.value, memberOf: 'another' }) : standbyCluster;
     const seen = left.known ? known({ ...left.value, standbyCluster: kept }) : left;

@@ -5,9 +5,18 @@ import { known, type Observed, unknown } from '../../../../core/base/observed.ts
 import { decideStoreSync, observeStoreSync } from '../../../../lambdas/steps/await-sync/stores.ts';
 import { at, failed, wholeRule } from '../../../core/data/buckets.ts';
 import { ACTIVE, table } from '../../../core/data/tables.ts';
-import { approvedOperation, HOME, ID, later, opening, planned, STANDBY, shop } from '../../../core/fixture.ts';
-import { plannedHome } from '../../../core/way-home.ts';
-import { fakeAws, namesOf } from '../../aws.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  getShop,
+  HOME,
+  listRequestEvents,
+  OPERATION_ID,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { buildFailbackPlanAndFacts } from '../../../core/way-home.ts';
+import { fakeAws, listCallNames } from '../../aws.ts';
 import {
   CARTS,
   completeJob,
@@ -19,23 +28,23 @@ import {
   storeAnswers,
   stubEnvironment,
 } from '../../data/stores-fixture.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import { ended } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
+import { stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 beforeEach(stubEnvironment);
 afterEach(restoreAll);
 
 const DAY_S = 86_400;
-const app = shop();
-const promote = planned('lost', { app });
-const { context: failback } = looking('await-sync', 330, { app, from: plannedHome({}, app) });
+const app = getShop();
+const promote = buildPlanAndFacts('lost', { app });
+const { context: failback } = buildObserveContext('await-sync', 330, { app, from: buildFailbackPlanAndFacts({}, app) });
 
 /** A failback. With `movedAt_s`, the ledger has the promote that was drafted at that second. */
 function createContext(data: readonly StoreConfig[], movedAt_s?: number) {
-  const ledger = memoryLedger({ now: () => later(movedAt_s ?? 0) });
+  const ledger = createMemoryLedger({ now: () => timeAt(movedAt_s ?? 0) });
   if (movedAt_s !== undefined) {
-    for (const { event } of [...opening(promote.plan, promote.facts), ended('switch-traffic', 0)])
+    for (const { event } of [...listRequestEvents(promote.plan, promote.facts), stepDone('switch-traffic', 0)])
       ledger.put(ledger.op('away'), event);
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: 'away', by: 'ana' } });
   }
@@ -53,7 +62,7 @@ describe('observeStoreSync', () => {
       backfillEvidence: [undefined],
       earliestWriteAt: undefined,
     });
-    expect(namesOf(calls).toSorted()).toEqual([`${HOME} DescribeTable`, `${STANDBY} GetMetricData`]);
+    expect(listCallNames(calls).toSorted()).toEqual([`${HOME} DescribeTable`, `${STANDBY} GetMetricData`]);
   });
 
   test('counts only the replication failures since the move to the standby', async () => {
@@ -65,11 +74,11 @@ describe('observeStoreSync', () => {
     expect(await observeStoreSync(createContext([FILES], -20 * DAY_S))).toMatchObject({
       stores: [{ value: { source: FILES.standby, failedCopies: failed(3) } }],
       backfillEvidence: [{ doRulesPredateMove: known(true) }],
-      earliestWriteAt: later(-21 * DAY_S),
+      earliestWriteAt: timeAt(-21 * DAY_S),
     });
   });
 
-  test.each([ID, 'away'])('finds the S3 batch job that was started for the operation `%s`', async (id) => {
+  test.each([OPERATION_ID, 'away'])('finds the S3 batch job that was started for the operation `%s`', async (id) => {
     fakeAws({ ...storeAnswers(), ListJobs: { Jobs: [completeJob(`${id}/files-usw2`, 100)] } });
     expect((await observeStoreSync(createContext([FILES], -DAY_S))).backfillEvidence).toMatchObject([
       { doRulesPredateMove: known(false), job: { value: { id: 'j-1' } } },
@@ -95,12 +104,12 @@ describe('observeStoreSync', () => {
     ['after the rule’s first metrics counts', 'all/', 600, { doRulesPredateJob: known(true) }],
     ['just after the rule’s first metrics is too early', 'all/', 120, { doRulesPredateJob: known(false) }],
   ])('with a third bucket, a job %s', async (_, mark, metricAge_s, evidence) => {
-    withThirdBucket(`${ID}/${mark}files-usw2`, metricAge_s);
+    withThirdBucket(`${OPERATION_ID}/${mark}files-usw2`, metricAge_s);
     expect((await observeStoreSync(createContext([FILES], -DAY_S))).backfillEvidence).toMatchObject([evidence]);
   });
 
   test('ignores the older metrics of a rule that was disabled when the failback was requested', async () => {
-    withThirdBucket(`${ID}/all/files-usw2`, 3_600);
+    withThirdBucket(`${OPERATION_ID}/all/files-usw2`, 3_600);
     const context = createContext([FILES], -DAY_S);
     const request = structuredClone(context.operation.request);
     const data = [{ kind: 's3-bucket', name: FILES.home, faults: [{ kind: 'unselected', says: 'no enabled rule' }] }];
@@ -147,12 +156,12 @@ describe('a failback with two tables', () => {
   });
 
   test('pauses early when users have been unable to write for 10 minutes', () => {
-    const outage = { at: later(100), canWrite: 'none', regions: [], routedTo: [STANDBY], writer: STANDBY } as const;
+    const outage = { at: timeAt(100), canWrite: 'none', regions: [], routedTo: [STANDBY], writer: STANDBY } as const;
     const operation = { ...context.operation, users: [outage] };
-    const state = approvedOperation([ended('await-sync', 100)], promote).steps.get('await-sync');
+    const state = approvedOperation([stepDone('await-sync', 100)], promote).steps.get('await-sync');
     const observation = { stores: [behind, well], backfillEvidence: [], earliestWriteAt: undefined };
     const decideAt = (seconds: number) =>
-      decideStoreSync(observation, { ...context, operation, state, now_ms: Date.parse(later(seconds)) }, 60).do;
+      decideStoreSync(observation, { ...context, operation, state, now_ms: Date.parse(timeAt(seconds)) }, 60).do;
     expect([decideAt(699), decideAt(700)]).toEqual(['wait', 'pause']);
   });
 });

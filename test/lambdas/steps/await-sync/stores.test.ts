@@ -5,8 +5,8 @@ import type { BackfillEvidence } from '../../../../core/steps/await-sync/copy-ho
 import { findNewestCopyJob } from '../../../../lambdas/data/s3-bucket/jobs.ts';
 import { decideStoreSync } from '../../../../lambdas/steps/await-sync/stores.ts';
 import { at, failed, metrics, wellCopied, wholeRule } from '../../../core/data/buckets.ts';
-import { approvedOperation, later } from '../../../core/fixture.ts';
-import { plannedHome, shopHome } from '../../../core/way-home.ts';
+import { approvedOperation, timeAt } from '../../../core/fixture.ts';
+import { buildFailbackPlanAndFacts, shopHome } from '../../../core/way-home.ts';
 
 const data = [{ kind: 's3-bucket', home: 'photos-use1', standby: 'photos-usw2' } as const];
 const bucket = (pending: number, change: Partial<BucketObserved> = {}): BucketObserved => ({
@@ -14,12 +14,12 @@ const bucket = (pending: number, change: Partial<BucketObserved> = {}): BucketOb
   metrics: metrics({ pendingObjects: [at(pending), at(0, 120)] }),
   ...change,
 });
-const operation = approvedOperation([], plannedHome());
+const operation = approvedOperation([], buildFailbackPlanAndFacts());
 const context = {
   configuredApp: { ...shopHome(), data },
   operation,
   state: undefined,
-  now_ms: Date.parse(later(60)),
+  now_ms: Date.parse(timeAt(60)),
   environment: { stateMachineArnPrefix: 'arn:aws:states:us-west-2:111122223333:stateMachine:muster' } as never,
 };
 const OLD_RULE: BackfillEvidence = { doRulesPredateMove: known(true), job: known(undefined) };
@@ -28,7 +28,7 @@ const decide = (seen: BucketObserved | undefined, waited_s = 60, older: Backfill
     {
       stores: [seen === undefined ? unknown('AccessDenied') : known(seen)],
       backfillEvidence: [older],
-      earliestWriteAt: later(0),
+      earliestWriteAt: timeAt(0),
     },
     context,
     waited_s,
@@ -53,7 +53,7 @@ test('the command to add a missing replication rule keeps the bucket’s existin
   expect(put).toContain(
     `{"Role":"arn:aws:iam::111122223333:role/copies","Rules":[${JSON.stringify(archive)},{"ID":"to-photos-use1"`,
   );
-  expect(job).toContain(`"CreatedAfter":"${later(0)}"`);
+  expect(job).toContain(`"CreatedAfter":"${timeAt(0)}"`);
   expect(job).toContain(`--account-id 111122223333 `);
   expect(job).toContain(`--description ${operation.id}/all/photos-usw2 `);
 });

@@ -1,26 +1,26 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { getDrillOutcome } from '../../../../core/operations/drill-checks.ts';
 import { cleanUp } from '../../../../lambdas/steps/clean-up/step.ts';
-import { resource, setCapacity } from '../../../core/acts.ts';
-import { config, later, opening, planned, timed } from '../../../core/fixture.ts';
+import { capacityAct, parseResource } from '../../../core/acts.ts';
+import { buildPlanAndFacts, buildTestConfig, eventAt, listRequestEvents, timeAt } from '../../../core/fixture.ts';
 import { AT_HOME } from '../../../core/placed.ts';
-import { fakeAws, inputsOf } from '../../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
-import { observer, place } from '../../place.ts';
+import { fakeAws, listInputs } from '../../aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
+import { observer, stubPlacement } from '../../stub-placement.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const DRILL = 'drill-shop-20261120-2314-7f3a';
 const idle = { min: 1, desired: 1, max: 2 };
-const scaled = timed(
+const scaled = eventAt(
   {
     type: 'step-acting',
     by: 'step:scale-test',
     data: {
       step: 'scale-test',
-      act: setCapacity('ecs web', 'us-west-2', [3, 3, 24]),
+      act: capacityAct('ecs web', 'us-west-2', [3, 3, 24]),
       change: {
-        resource: resource('ecs web'),
+        resource: parseResource('ecs web'),
         region: 'us-west-2',
         before: idle,
         after: { min: 3, desired: 3, max: 24 },
@@ -32,20 +32,27 @@ const scaled = timed(
 
 /** A rehearsal that has scaled the standby ends, while `holder` has the application's lock. */
 async function cleanedUp(holder: string, where = AT_HOME) {
-  place(where);
-  const { plan, facts } = planned('healthy');
+  stubPlacement(where);
+  const { plan, facts } = buildPlanAndFacts('healthy');
   const drill = { ...plan, kind: 'drill' as const, from: plan.to, forced: false };
-  const ledger = memoryLedger({ now: () => later(100) });
+  const ledger = createMemoryLedger({ now: () => timeAt(100) });
   for (const operation of new Set([DRILL, holder]))
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
-  for (const { event } of [...opening(drill, facts), scaled]) ledger.put(ledger.op(DRILL), event);
+  for (const { event } of [...listRequestEvents(drill, facts), scaled]) ledger.put(ledger.op(DRILL), event);
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
-  const getNow_ms = (): number => Date.parse(later(100));
-  const world = { config: config(), environment: ENVIRONMENT, ledger, observer, getNow_ms, createNonce: () => 'n' };
+  const getNow_ms = (): number => Date.parse(timeAt(100));
+  const world = {
+    config: buildTestConfig(),
+    environment: ENVIRONMENT,
+    ledger,
+    observer,
+    getNow_ms,
+    createNonce: () => 'n',
+  };
   await cleanUp({ operation: DRILL, step: 'clean-up' } as Parameters<typeof cleanUp>[0], world, getDrillOutcome);
   const events = (ledger.streams.get(ledger.op(DRILL)) ?? []).map(({ event }) => event);
   return {
-    counts: inputsOf(calls, 'UpdateService').map(({ desiredCount }) => desiredCount),
+    counts: listInputs(calls, 'UpdateService').map(({ desiredCount }) => desiredCount),
     rollback: events.find(({ type }) => type === 'operation-undone')?.data,
     isOver: events.some(({ type }) => type === 'operation-ended'),
   };
@@ -66,7 +73,7 @@ test('a drill’s clean-up keeps its tasks when another operation has the lock',
   const promote = 'promote-shop-20261120-2316-0bad';
   expect(await cleanedUp(promote)).toMatchObject({
     counts: [],
-    rollback: { done: [], left: [{ resource: resource('ecs web'), why: { code: 'in-use', operation: promote } }] },
+    rollback: { done: [], left: [{ resource: parseResource('ecs web'), why: { code: 'in-use', operation: promote } }] },
     isOver: true,
   });
 });

@@ -4,9 +4,17 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import { formatUtc } from '../../../../core/engine/format/text.ts';
 import { type DeleteStaleObservation, deleteStale } from '../../../../lambdas/steps/delete-stale/step.ts';
 import { withoutDeletion } from '../../../../sandbox/world/modes.ts';
-import { database, HOME, HOME_CLUSTER, ID, later, members, STANDBY_CLUSTER } from '../../../core/fixture.ts';
-import { type Call, inputsOf, no, silence } from '../../aws.ts';
-import { acted, actsIn, changesOf } from '../fixture.ts';
+import {
+  HOME,
+  HOME_CLUSTER,
+  listMembers,
+  OPERATION_ID,
+  observedDatabase,
+  STANDBY_CLUSTER,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { clientError, type FakeAwsCall, listInputs, timeoutError } from '../../aws.ts';
+import { listChanges, listDecidedActs, stepActing } from '../fixture.ts';
 import {
   askDeletion,
   createFailbackContext,
@@ -29,7 +37,7 @@ type Change = Partial<DeleteStaleObservation>;
 
 const IDLE: DeleteStaleObservation = {
   homeCluster: STALE_CLUSTER,
-  activeDatabase: known(database({ members: members('standby') })),
+  activeDatabase: known(observedDatabase({ members: listMembers('standby') })),
   snapshot: SNAPSHOT,
   kmsKeyState: 'Enabled',
   connectionSamples: listIdleMinutes(20),
@@ -54,7 +62,7 @@ describe('the request to approve a deletion', () => {
       do: 'ask',
       why: expect.stringMatching(`deletes shop-use1 in ${HOME} permanently.*stay in the snapshot ${SNAPSHOT_NAME}`),
       plan: planFailback({ stale: STALE, deletion: DELETION }),
-      facts: { ...createContext().operation.facts, observedAt: later(3_600) },
+      facts: { ...createContext().operation.facts, observedAt: timeAt(3_600) },
       isRenewal: true,
     });
   });
@@ -86,7 +94,7 @@ describe('the request to approve a deletion', () => {
   test('waits 45 minutes for clients to disconnect before requesting the deletion', () => {
     expect(decide(IN_USE, [], 45 * 60 - 1)).toMatchObject({ do: 'wait', why: expect.stringContaining('2 clients') });
     expect(decide(IN_USE, [], 45 * 60)).toMatchObject({
-      why: expect.stringContaining(`Writes after ${formatUtc(later(600))} are LOST`),
+      why: expect.stringContaining(`Writes after ${formatUtc(timeAt(600))} are LOST`),
       plan: planFailback({ stale: STALE, deletion: DESPITE_CLIENTS }),
     });
   });
@@ -110,7 +118,7 @@ describe('the request to approve a deletion', () => {
   test.each<[string, Change]>([
     ['people have deleted the database', withHome({ status: 'deleting' })],
     ['the database was created again', withHome({ id: 'cluster-OTHER' })],
-    ['the other database is no longer the writer', { activeDatabase: known(database()) }],
+    ['the other database is no longer the writer', { activeDatabase: known(observedDatabase()) }],
     ['the snapshot is gone', { snapshot: undefined }],
   ])('the request is withdrawn if %s', (_, change) => {
     expect(decide(change, askDeletion(DELETION))).toMatchObject({ do: 'wait', closesRound: 2 });
@@ -123,7 +131,7 @@ describe('the request to approve a deletion', () => {
   test('a request to lose the writes of clients gives way to a new snapshot once they have left', () => {
     expect(decide(IN_USE, askDeletion(DESPITE_CLIENTS))).not.toHaveProperty('closesRound');
     expect(decide(USED_AFTER_SNAPSHOT, askDeletion(DESPITE_CLIENTS))).toMatchObject({ closesRound: 2 });
-    expect(actsIn(decide(USED_AFTER_SNAPSHOT, askDeletion(DESPITE_CLIENTS, 'not-needed')))).toMatchObject([
+    expect(listDecidedActs(decide(USED_AFTER_SNAPSHOT, askDeletion(DESPITE_CLIENTS, 'not-needed')))).toMatchObject([
       { kind: 'take-snapshot' },
     ]);
   });
@@ -131,7 +139,7 @@ describe('the request to approve a deletion', () => {
   test('renews an outdated deletion approval with the same plan', async () => {
     expect(await deleteStale.replan?.(createContext(APPROVED))).toMatchObject({
       ok: true,
-      value: { plan: planFailback({ stale: STALE, deletion: DELETION }), facts: { observedAt: later(3_600) } },
+      value: { plan: planFailback({ stale: STALE, deletion: DELETION }), facts: { observedAt: timeAt(3_600) } },
     });
   });
 });
@@ -140,7 +148,7 @@ describe('an approved deletion', () => {
   const leaving = { id: 'shop-use1-2', status: 'deleting' };
 
   test('deletes the instance in the home region and marks the call as destructive', async () => {
-    const changes = changesOf(decide({}, APPROVED));
+    const changes = listChanges(decide({}, APPROVED));
     expect(changes).toMatchObject([{ act: DELETE_INSTANCE, destroysResource: true }]);
     const calls = fakeStaleHome({ DeleteDBInstance: {} });
     for (const { action } of changes) await deleteStale.perform(action, createContext(APPROVED));
@@ -149,7 +157,7 @@ describe('an approved deletion', () => {
 
   test('deletes a cluster with connected clients only when that was approved', () => {
     expect(decide(IN_USE, APPROVED).do).toBe('wait');
-    expect(actsIn(decide(IN_USE, askDeletion(DESPITE_CLIENTS, 'approved')))).toEqual([DELETE_INSTANCE]);
+    expect(listDecidedActs(decide(IN_USE, askDeletion(DESPITE_CLIENTS, 'approved')))).toEqual([DELETE_INSTANCE]);
   });
 
   test('pauses an approved deletion when the snapshot is missing', () => {
@@ -161,7 +169,7 @@ describe('an approved deletion', () => {
     ['only an instance that is being deleted', [leaving], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
     ['one instance left', [leaving, ...STALE_CLUSTER.instances], []],
   ])('requires connection metrics only while instances remain: a cluster with %s', (_, instances, acts) => {
-    expect(actsIn(decide({ ...withHome({ instances }), connectionSamples: [] }, APPROVED))).toEqual(acts);
+    expect(listDecidedActs(decide({ ...withHome({ instances }), connectionSamples: [] }, APPROVED))).toEqual(acts);
   });
 
   test('waits for a cluster in `deleting` only if it is the planned cluster', () => {
@@ -173,27 +181,28 @@ describe('an approved deletion', () => {
 describe('repeated snapshots', () => {
   const requested = [...APPROVED, retaken(AGAIN, 3_000)];
   const withRetaken = (status: string): Change => ({
-    snapshot: { ...SNAPSHOT, id: AGAIN, status, createdAt: later(3_000) },
+    snapshot: { ...SNAPSHOT, id: AGAIN, status, createdAt: timeAt(3_000) },
   });
 
   test('takes a second snapshot when a client connected after the first', async () => {
     const calls = fakeStaleHome();
-    for (const { action } of changesOf(decide(USED_AFTER_SNAPSHOT))) await deleteStale.perform(action, createContext());
+    for (const { action } of listChanges(decide(USED_AFTER_SNAPSHOT)))
+      await deleteStale.perform(action, createContext());
     expect(calls).toMatchObject([
-      { region: HOME, input: { DBClusterSnapshotIdentifier: AGAIN, Tags: [{ Value: ID }] } },
+      { region: HOME, input: { DBClusterSnapshotIdentifier: AGAIN, Tags: [{ Value: OPERATION_ID }] } },
     ]);
   });
 
   test('takes a second snapshot when a client connected and the first has no timestamp', () => {
     const decision = decide({ ...USED_AFTER_SNAPSHOT, snapshot: { ...SNAPSHOT, createdAt: undefined } }, APPROVED);
-    expect(actsIn(decision)).toMatchObject([{ snapshot: AGAIN }]);
+    expect(listDecidedActs(decision)).toMatchObject([{ snapshot: AGAIN }]);
   });
 
   test('requests a snapshot again under the same name while RDS does not list it', () => {
     const act = { kind: 'take-snapshot', snapshot: AGAIN, cluster: HOME_CLUSTER };
-    expect(actsIn(decide({ snapshot: undefined }, requested))).toEqual([act]);
+    expect(listDecidedActs(decide({ snapshot: undefined }, requested))).toEqual([act]);
     const twice = [...requested, retaken('third', 3_100), retaken('fourth', 3_200)];
-    expect(actsIn(decide(withRetaken('available'), twice))).toEqual([{ ...act, snapshot: 'fourth' }]);
+    expect(listDecidedActs(decide(withRetaken('available'), twice))).toEqual([{ ...act, snapshot: 'fourth' }]);
   });
 
   test.each<[string, Change, readonly Timed[], string]>([
@@ -214,7 +223,7 @@ describe('repeated snapshots', () => {
 
   test('Retry replaces a failed snapshot with one under a new name', () => {
     const decision = decide(withRetaken('failed'), [...requested, retried('delete-stale', 3_100)]);
-    expect(actsIn(decision)).toMatchObject([{ kind: 'take-snapshot', snapshot: `${AGAIN}-2` }]);
+    expect(listDecidedActs(decision)).toMatchObject([{ kind: 'take-snapshot', snapshot: `${AGAIN}-2` }]);
   });
 });
 
@@ -222,10 +231,14 @@ describe('delete-stale after the deletion', () => {
   test.each<[string, DeleteStaleObservation['activeDatabase'], object]>([
     ['ends', IDLE.activeDatabase, { do: 'done', outcome: 'done', detail: 'shop-use1 is deleted' }],
     ['waits for RDS', unknown('silent'), { do: 'wait', why: 'silent', isUnobserved: true }],
-    ['waits for the writer', known(database({ standbyCluster: unknown('silent') })), { do: 'wait', why: 'silent' }],
+    [
+      'waits for the writer',
+      known(observedDatabase({ standbyCluster: unknown('silent') })),
+      { do: 'wait', why: 'silent' },
+    ],
     [
       'deletes the empty global cluster',
-      known(database({ members: [] })),
+      known(observedDatabase({ members: [] })),
       { changes: [{ act: { kind: 'delete-global-cluster' } }] },
     ],
   ])('once the cluster is gone, delete-stale %s', (_, activeDatabase, decision) => {
@@ -248,7 +261,7 @@ describe('a deletion call that AWS refuses', () => {
       createContext(events),
     )?.do;
   const calledAt = (...times_s: number[]) =>
-    times_s.map((at_s) => acted('delete-stale', { kind: 'delete-instance', instance: `shop-use1-${at_s}` }, at_s));
+    times_s.map((at_s) => stepActing('delete-stale', { kind: 'delete-instance', instance: `shop-use1-${at_s}` }, at_s));
 
   test.each<[string, Act, string | undefined]>([
     ['DBClusterSnapshotAlreadyExistsFault', take, 'retry'],
@@ -280,8 +293,8 @@ describe('deleteStale.observe', () => {
   ])('reads database connection metrics starting %s', async (_, events, id, since_s) => {
     const calls = fakeStaleHome();
     expect((await deleteStale.observe(createContext(events))).snapshot?.id).toBe(id);
-    expect(inputsOf(calls, 'GetMetricData')).toMatchObject([
-      { StartTime: new Date(later(since_s)), EndTime: new Date(later(3_600)) },
+    expect(listInputs(calls, 'GetMetricData')).toMatchObject([
+      { StartTime: new Date(timeAt(since_s)), EndTime: new Date(timeAt(3_600)) },
     ]);
   });
 
@@ -296,10 +309,14 @@ describe('deleteStale.observe', () => {
   });
 
   test.each([
-    ['home’s cluster is gone', no('DBClusterNotFoundFault'), { DBClusters: [{ DBClusterArn: STANDBY_CLUSTER }] }],
-    ['the writer is silent', { DBClusters: [{ DBClusterArn: HOME_CLUSTER }] }, silence()],
+    [
+      'home’s cluster is gone',
+      clientError('DBClusterNotFoundFault'),
+      { DBClusters: [{ DBClusterArn: STANDBY_CLUSTER }] },
+    ],
+    ['the writer is silent', { DBClusters: [{ DBClusterArn: HOME_CLUSTER }] }, timeoutError()],
   ])('returns a partial observation if %s and no snapshot is recorded', async (_, home, standby) => {
-    fakeStaleHome({ DescribeDBClusters: (_: never, { region }: Call) => (region === HOME ? home : standby) });
+    fakeStaleHome({ DescribeDBClusters: (_: never, { region }: FakeAwsCall) => (region === HOME ? home : standby) });
     const observation = await deleteStale.observe(createFailbackContext('delete-stale'));
     expect(observation).toMatchObject({ snapshot: undefined, rebuildBlocker: undefined });
   });

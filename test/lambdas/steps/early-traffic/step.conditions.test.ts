@@ -2,36 +2,40 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { findEarlyTrafficBlocker, getEarlyTrafficState } from '../../../../core/steps/early-traffic/early.ts';
 import { earlyTraffic } from '../../../../lambdas/steps/early-traffic/step.ts';
-import { FAILOVER, PUT_FLAG, resource } from '../../../core/acts.ts';
+import { FAILOVER, PUT_FLAG, parseResource } from '../../../core/acts.ts';
 import {
   approvedOperation,
-  config,
+  buildPlanAndFacts,
+  buildTerms,
+  buildTestConfig,
+  eventAt,
+  getShop,
   HOME,
   HOME_CLUSTER,
-  later,
-  planned,
   STANDBY,
   STANDBY_CLUSTER,
-  shop,
-  termsWith,
-  timed,
+  timeAt,
 } from '../../../core/fixture.ts';
-import { type Answer, fakeAws, namesOf, no, silence } from '../../aws.ts';
-import { acted, ended } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, listCallNames, timeoutError } from '../../aws.ts';
+import { stepActing, stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
-type Events = readonly ReturnType<typeof timed>[];
-const plain = shop();
-const { plan, facts } = planned('lost');
+type Events = readonly ReturnType<typeof eventAt>[];
+const plain = getShop();
+const { plan, facts } = buildPlanAndFacts('lost');
 const lost = { plan, facts: { ...facts, writesAcross: null } };
-const { context: base } = looking('early-traffic', 150);
-const SILENT_HOME = { home: 'silent', silentSince: later(3) } as const;
-const silent = ended('preflight', 90, 'done', SILENT_HOME);
-const called = acted('promote-database', FAILOVER, 101);
-const ready = [silent, called, ended('scale-out', 110)];
-const led = acted('early-traffic', PUT_FLAG, 140);
+const { context: base } = buildObserveContext('early-traffic', 150);
+const SILENT_HOME = { home: 'silent', silentSince: timeAt(3) } as const;
+const silent = stepDone('preflight', 90, 'done', SILENT_HOME);
+const called = stepActing('promote-database', FAILOVER, 101);
+const ready = [silent, called, stepDone('scale-out', 110)];
+const led = stepActing('early-traffic', PUT_FLAG, 140);
 const withOwnStep = (point: string) =>
-  shop(config((raw) => Object.assign(raw.applications.shop, { steps: { [point]: { title: 'Pods', ask: 'Up?' } } })));
+  getShop(
+    buildTestConfig((raw) =>
+      Object.assign(raw.applications.shop, { steps: { [point]: { title: 'Pods', ask: 'Up?' } } }),
+    ),
+  );
 const [withCapacityStep, withReadyStep] = [withOwnStep('capacity'), withOwnStep('ready')];
 const withListener = (page: boolean, app = plain): ApplicationConfig => ({
   ...app,
@@ -48,12 +52,12 @@ const answersWith = (Type: string) => ({
   Listeners: [{ DefaultActions: [{ Type, FixedResponseConfig: { StatusCode: '503' } }] }],
 });
 
-async function look(events: Events, answers: Readonly<Record<string, Answer>>, app = plain, from = lost) {
-  const calls = fakeAws({ HeadObject: no('NotFound'), GetMetricData: {}, ...answers });
-  const operation = approvedOperation(events, from, termsWith(app));
+async function look(events: Events, answers: Readonly<Record<string, FakeAwsAnswer>>, app = plain, from = lost) {
+  const calls = fakeAws({ HeadObject: clientError('NotFound'), GetMetricData: {}, ...answers });
+  const operation = approvedOperation(events, from, buildTerms(app));
   const context = { ...base, app, operation, state: operation.steps.get('early-traffic') };
   const decision = earlyTraffic.decide(await earlyTraffic.observe(context), context);
-  return { calls: namesOf(calls), decision };
+  return { calls: listCallNames(calls), decision };
 }
 afterEach(() => vi.restoreAllMocks());
 
@@ -61,7 +65,7 @@ describe('a maintenance page', () => {
   test.each([
     ['in the standby lets users move before the failover starts', answersWith('fixed-response'), 'change'],
     ['that is no longer shown does not let users move early', answersWith('forward'), 'wait'],
-    ['that cannot be confirmed does not let users move early', silence(), 'wait'],
+    ['that cannot be confirmed does not let users move early', timeoutError(), 'wait'],
   ])('a maintenance page %s', async (_, DescribeListeners, verb) => {
     const { calls, decision } = await look([silent], { DescribeListeners }, withListener(true));
     expect([calls[0], decision.do]).toEqual([`${STANDBY} DescribeListeners`, verb]);
@@ -78,7 +82,7 @@ describe('a maintenance page', () => {
     expect((await look(ready, page, withListener(true, withReadyStep))).decision.do).toBe('change');
     const { decision } = await look(ready, failingOver(), withReadyStep);
     expect(decision).toMatchObject({ outcome: 'not-needed', data: { led: false } });
-    const operation = approvedOperation(ready, lost, termsWith(withReadyStep));
+    const operation = approvedOperation(ready, lost, buildTerms(withReadyStep));
     expect(findEarlyTrafficBlocker(operation, SILENT_HOME)).toContain('Pods');
   });
 });
@@ -91,21 +95,21 @@ describe('conditions for moving users early', () => {
     ['waits when the failover’s target has left the global cluster', lost, globalCluster([HOME_CLUSTER]), 'wait'],
     ['moves users once a detach has removed the standby cluster', detach, globalCluster([HOME_CLUSTER]), 'change'],
     ['waits until a detach has removed the standby cluster', detach, globalCluster(BOTH), 'wait'],
-    ['waits while RDS does not answer', detach, { DescribeGlobalClusters: silence() }, 'wait'],
+    ['waits while RDS does not answer', detach, { DescribeGlobalClusters: timeoutError() }, 'wait'],
   ])('early-traffic %s', async (_, from, answers, verb) => {
     expect((await look(ready, answers, plain, from)).decision.do).toBe(verb);
   });
   test.each([
     ['runs', [], { do: 'wait', waitsForStep: true }],
-    ['was skipped', [ended('own-capacity', 120, 'skipped')], { do: 'wait' }],
-    ['is done', [ended('own-capacity', 120)], { do: 'change' }],
+    ['was skipped', [stepDone('own-capacity', 120, 'skipped')], { do: 'wait' }],
+    ['is done', [stepDone('own-capacity', 120)], { do: 'change' }],
   ])('moves users early only after the custom capacity step succeeds (step %s)', async (_, events, expected) => {
     expect((await look([...ready, ...events], failingOver(), withCapacityStep)).decision).toMatchObject(expected);
   });
   test('moves users early during a failover that Muster did not start', async () => {
     const data = { step: 'promote-database', writer: HOME, movement: 'moving', says: '' } as const;
-    const moving = timed({ type: 'database-observed', by: 'step:promote-database', data }, 101);
-    expect((await look([silent, moving, ended('scale-out', 110)], failingOver())).decision.do).toBe('change');
+    const moving = eventAt({ type: 'database-observed', by: 'step:promote-database', data }, 101);
+    expect((await look([silent, moving, stepDone('scale-out', 110)], failingOver())).decision.do).toBe('change');
   });
   test('changes nothing when the S3 flag already exists', async () => {
     const { decision } = await look(ready, { ...failingOver(), HeadObject: {} });
@@ -119,7 +123,7 @@ describe('conditions for moving users early', () => {
     const { blog } = base.config.applications;
     if (blog === undefined) throw new Error('muster.yaml has no application blog');
     const app = { ...plain, traffic: blog.traffic };
-    const { decision } = await look(ready, { ...failingOver(), ListResourceRecordSets: silence() }, app);
+    const { decision } = await look(ready, { ...failingOver(), ListResourceRecordSets: timeoutError() }, app);
     expect(decision).toEqual({ do: 'wait', why: expect.stringContaining('Route 53 does not answer') });
   });
 });
@@ -131,12 +135,12 @@ describe('a sign of life at home', () => {
     [4, `${HOME} has answered meanwhile`],
   ])('only a response after home went down blocks early traffic (response at second %i)', (seconds, blocker) => {
     const operation = approvedOperation(ready, lost);
-    const home = { ...operation.home, answeredAt: later(seconds) };
+    const home = { ...operation.home, answeredAt: timeAt(seconds) };
     expect(findEarlyTrafficBlocker({ ...operation, home }, SILENT_HOME)).toBe(blocker);
   });
   test('keeps watching the failover when home answers after users were moved', async () => {
     const data = { verdict: 'healthy', says: '' } as const;
-    const answered = timed({ type: 'home-observed', by: 'reconciler', data }, 145);
+    const answered = eventAt({ type: 'home-observed', by: 'reconciler', data }, 145);
     const { calls, decision } = await look([...ready, led, answered], { ...failingOver(), HeadObject: {} });
     expect(decision.do).toBe('wait');
     expect(calls).not.toContain(`${STANDBY} GetMetricData`);
@@ -145,19 +149,24 @@ describe('a sign of life at home', () => {
 
 describe('users who were moved early', () => {
   const moved = (name: string) =>
-    acted('early-traffic', PUT_FLAG, 130, { resource: resource(name), region: STANDBY, before: '', after: '' });
+    stepActing('early-traffic', PUT_FLAG, 130, {
+      resource: parseResource(name),
+      region: STANDBY,
+      before: '',
+      after: '',
+    });
   const adjustments = (names: readonly string[]) => ({
-    done: names.map((name) => ({ resource: resource(name), region: STANDBY, value: 'absent' })),
+    done: names.map((name) => ({ resource: parseResource(name), region: STANDBY, value: 'absent' })),
     left: [],
   });
-  const undone = (...names: string[]) => timed({ type: 'operation-undone', by: 'x', data: adjustments(names) }, 300);
-  const restored = (...names: string[]) => timed({ type: 'home-restored', by: 'x', data: adjustments(names) }, 310);
+  const undone = (...names: string[]) => eventAt({ type: 'operation-undone', by: 'x', data: adjustments(names) }, 300);
+  const restored = (...names: string[]) => eventAt({ type: 'home-restored', by: 'x', data: adjustments(names) }, 310);
   const both = [moved('record a'), moved('record b')];
   test.each<readonly [string, Events, ReturnType<typeof getEarlyTrafficState>]>([
     ['are away while one change stands', [...both, undone('record a')], 'away'],
     ['are away after a change that the ledger does not describe', [led, undone('record a')], 'away'],
     ['are home once all is undone, by whoever', [...both, undone('record a'), restored('record b')], 'home-again'],
-    ['are left to switch-traffic once it has begun', [...both, acted('switch-traffic', PUT_FLAG, 200)], undefined],
+    ['are left to switch-traffic once it has begun', [...both, stepActing('switch-traffic', PUT_FLAG, 200)], undefined],
   ])('users who were moved early %s', (_, events, state) => {
     expect(getEarlyTrafficState(approvedOperation(events, lost))).toBe(state);
   });

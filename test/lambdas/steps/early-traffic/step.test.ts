@@ -4,23 +4,23 @@ import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { decideEarlyTraffic, type EarlyTrafficObservation } from '../../../../lambdas/steps/early-traffic/step.ts';
 import { toStepChange } from '../../../../lambdas/steps/switch-traffic/move.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
-import { HOME, later, members, planned, STANDBY_CLUSTER, timed } from '../../../core/fixture.ts';
-import { acted, actsIn, contextOf, ended } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, HOME, listMembers, STANDBY_CLUSTER, timeAt } from '../../../core/fixture.ts';
+import { buildStepContext, listDecidedActs, stepActing, stepDone } from '../fixture.ts';
 import { switchChange } from '../switch-change.ts';
 
-const plannedLost = planned('lost');
+const plannedLost = buildPlanAndFacts('lost');
 const lost = { ...plannedLost, facts: { ...plannedLost.facts, writesAcross: null } };
-const silent = ended(preflight.id, 90, 'done', { home: 'silent', silentSince: later(3) });
-const scaled = ended('scale-out', 110);
+const silent = stepDone(preflight.id, 90, 'done', { home: 'silent', silentSince: timeAt(3) });
+const scaled = stepDone('scale-out', 110);
 const lead = toStepChange(switchChange(PUT_FLAG));
-const led = acted('early-traffic', PUT_FLAG, 130);
+const led = stepActing('early-traffic', PUT_FLAG, 130);
 const failingOver = {
   status: 'failing-over',
-  members: members('home'),
+  members: listMembers('home'),
   failover: { status: 'failing-over', toArn: STANDBY_CLUSTER, dataLossAllowed: true },
 };
-const settled = { status: 'available', members: members('home') };
-const gaveUp = timed(
+const settled = { status: 'available', members: listMembers('home') };
+const gaveUp = eventAt(
   {
     type: 'database-observed',
     by: 'step:promote-database',
@@ -34,23 +34,23 @@ const seen = (change: Partial<EarlyTrafficObservation>): EarlyTrafficObservation
   fault: undefined,
   ...change,
 });
-const decide = (of: EarlyTrafficObservation, events: readonly ReturnType<typeof timed>[], seconds = 150) =>
-  decideEarlyTraffic(of, contextOf('early-traffic', seconds, { from: lost, events }) as StepContext);
+const decide = (of: EarlyTrafficObservation, events: readonly ReturnType<typeof eventAt>[], seconds = 150) =>
+  decideEarlyTraffic(of, buildStepContext('early-traffic', seconds, { from: lost, events }) as StepContext);
 
 describe('early-traffic during an Aurora failover', () => {
   test('moves users once the standby is scaled out and Aurora is failing over', () => {
-    expect(actsIn(decide(seen({ pendingChanges: [lead] }), [silent, scaled]))).toEqual([PUT_FLAG]);
+    expect(listDecidedActs(decide(seen({ pendingChanges: [lead] }), [silent, scaled]))).toEqual([PUT_FLAG]);
     expect(decide(seen({ pendingChanges: [lead], membership: settled }), [silent, scaled]).do).toBe('wait');
     expect(decide(seen({ pendingChanges: [lead] }), [silent]).do).toBe('wait');
   });
 
   test('writes the S3 flag again when the first write had no effect', () => {
-    expect(actsIn(decide(seen({ pendingChanges: [lead] }), [silent, scaled, led]))).toEqual([PUT_FLAG]);
+    expect(listDecidedActs(decide(seen({ pendingChanges: [lead] }), [silent, scaled, led]))).toEqual([PUT_FLAG]);
   });
 
   test('early-traffic finishes only after the database promotion has ended', () => {
     expect(decide(seen({}), [silent, scaled, led]).do).toBe('wait');
-    expect(decide(seen({}), [silent, scaled, led, ended('promote-database', 140)])).toMatchObject({
+    expect(decide(seen({}), [silent, scaled, led, stepDone('promote-database', 140)])).toMatchObject({
       do: 'done',
       outcome: 'done',
       data: { led: true },
@@ -58,21 +58,25 @@ describe('early-traffic during an Aurora failover', () => {
   });
 
   test('distinguishes waiting for another step from waiting for Aurora', () => {
-    const forStep = (of: Partial<EarlyTrafficObservation>, events: readonly ReturnType<typeof timed>[]): boolean =>
+    const forStep = (of: Partial<EarlyTrafficObservation>, events: readonly ReturnType<typeof eventAt>[]): boolean =>
       'waitsForStep' in decide(seen(of), events);
     // Aurora is at work, and no event in the ledger ends that.
     expect(forStep({}, [silent, scaled, led])).toBe(false);
-    expect(forStep({ membership: { ...failingOver, members: members('standby') } }, [silent, scaled, led])).toBe(true);
+    expect(forStep({ membership: { ...failingOver, members: listMembers('standby') } }, [silent, scaled, led])).toBe(
+      true,
+    );
     expect(forStep({ membership: settled }, [silent, scaled, led])).toBe(true);
     expect(forStep({ pendingChanges: [lead] }, [silent])).toBe(true);
   });
 
   test('skips early traffic when the promotion has finished or home answered preflight', () => {
-    expect(decide(seen({ pendingChanges: [lead] }), [silent, scaled, ended('promote-database', 140)])).toMatchObject({
-      outcome: 'not-needed',
-      data: { led: false },
-    });
-    const answered = ended(preflight.id, 90, 'done', { home: 'answered', silentSince: null });
+    expect(decide(seen({ pendingChanges: [lead] }), [silent, scaled, stepDone('promote-database', 140)])).toMatchObject(
+      {
+        outcome: 'not-needed',
+        data: { led: false },
+      },
+    );
+    const answered = stepDone(preflight.id, 90, 'done', { home: 'answered', silentSince: null });
     expect(decide(seen({ pendingChanges: [lead] }), [answered, scaled])).toMatchObject({ outcome: 'not-needed' });
   });
 
@@ -94,7 +98,7 @@ describe('a move that Aurora cancels', () => {
 
   test.each([
     ['in checks within half a minute, which may show an old state', settled, 229],
-    ['if the writer has moved', { ...settled, members: members('standby') }, 230],
+    ['if the writer has moved', { ...settled, members: listMembers('standby') }, 230],
     ['while AWS shows an unknown state', { ...settled, failover: { status: 'checking' } }, 230],
   ])('does not treat the failover as cancelled %s', (_, membership, seconds) => {
     const events = [silent, scaled, led, gaveUp];
@@ -102,11 +106,11 @@ describe('a move that Aurora cancels', () => {
   });
 
   const asked = { askedBy: 'step:promote-database', plan: lost.plan, decision: undefined };
-  const decided = (outcome: string) => ({ ...asked, decision: { outcome, by: [], at: later(190) } });
+  const decided = (outcome: string) => ({ ...asked, decision: { outcome, by: [], at: timeAt(190) } });
   const promotion = (change: object) => ({ promotion: change });
-  const calledAt = (seconds: number) => promotion({ acts: [{ noReturn: true, acceptedAt: later(seconds) }] });
-  const whilePlanned = { plan: planned('healthy').plan };
-  const homeLost = { ...whilePlanned, lostRegion: { region: HOME, since: later(150) } };
+  const calledAt = (seconds: number) => promotion({ acts: [{ noReturn: true, acceptedAt: timeAt(seconds) }] });
+  const whilePlanned = { plan: buildPlanAndFacts('healthy').plan };
+  const homeLost = { ...whilePlanned, lostRegion: { region: HOME, since: timeAt(150) } };
   test.each<readonly [string, object, { promotion?: object; [field: string]: unknown }, string]>([
     ['keeps users in the standby while a failover awaits approval', asked, homeLost, 'wait'],
     ['keeps users in the standby while a detach awaits approval', asked, {}, 'wait'],
@@ -117,7 +121,7 @@ describe('a move that Aurora cancels', () => {
     ['leads users back if the forced move is paused', decided('approved'), promotion({ status: 'paused' }), 'done'],
     ['leads users back if it was the forced move', decided('approved'), calledAt(192), 'done'],
   ])('after Aurora cancels a move, early-traffic %s', (_, round, { promotion, ...change }, expected) => {
-    const context = contextOf('early-traffic', 235, { from: lost, events: [silent, scaled, led, gaveUp] });
+    const context = buildStepContext('early-traffic', 235, { from: lost, events: [silent, scaled, led, gaveUp] });
     const { rounds, steps } = context.operation;
     const operation = {
       ...context.operation,

@@ -12,10 +12,10 @@ import { withInstanceWait } from '../../../../lambdas/steps/fence/await-instance
 import { applyFenceAction } from '../../../../lambdas/steps/fence/fence-home.ts';
 import { getFenceScope } from '../../../../lambdas/steps/fence/scope.ts';
 import { fence } from '../../../../lambdas/steps/fence/step.ts';
-import { HOME, later, planned, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
+import { buildPlanAndFacts, eventAt, getShop, HOME, observedService, STANDBY, timeAt } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
-import { ended, silent, throttled } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { silent, stepDone, throttled } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 import { retried, started } from '../step-times.ts';
 
 afterEach(() => {
@@ -24,18 +24,18 @@ afterEach(() => {
 });
 
 const DAY_S = 24 * 3600;
-const plain = shop();
+const plain = getShop();
 const app = { ...plain, services: plain.services.map((one) => ({ ...one, worker: one.name === 'orders' })) };
-const healthy = planned('healthy', { app });
-type Events = ReturnType<typeof timed>[];
+const healthy = buildPlanAndFacts('healthy', { app });
+type Events = ReturnType<typeof eventAt>[];
 
 /** The step begins at second 100. */
 const begin = (from: typeof healthy, events: Events = [], of: ApplicationConfig = app): StepContext =>
-  looking('fence', 100, { from, app: of, events: [started('fence', 100), ...events] }).context;
+  buildObserveContext('fence', 100, { from, app: of, events: [started('fence', 100), ...events] }).context;
 const elapse = (elapsed_s: number, context: StepContext) => ({
   ...context,
   elapsed_s,
-  now_ms: Date.parse(later(100 + elapsed_s)),
+  now_ms: Date.parse(timeAt(100 + elapsed_s)),
 });
 const altered = (context: StepContext, change: Partial<Operation>) => ({
   ...context,
@@ -51,7 +51,7 @@ const judged = (verdict: Operation['facts']['verdict'], from: typeof healthy) =>
 });
 const users = (...answers: ('all' | 'some')[]) => ({
   users: answers.map((canWrite, index) => ({
-    at: later(90 + index),
+    at: timeAt(90 + index),
     canWrite,
     regions: [],
     routedTo: [],
@@ -59,9 +59,9 @@ const users = (...answers: ('all' | 'some')[]) => ({
   })),
 });
 
-const [lost, impaired] = [planned('lost', { app }), planned('impaired', { app })];
+const [lost, impaired] = [buildPlanAndFacts('lost', { app }), buildPlanAndFacts('impaired', { app })];
 const replica = withDatabase(healthy, { kind: 'rds-replica' });
-const SCALED = ended('scale-out', 90);
+const SCALED = stepDone('scale-out', 90);
 const PLANNED = begin(healthy);
 const { users: _users, ...factsWithoutUsers } = healthy.facts;
 const MOVES = {
@@ -71,7 +71,7 @@ const MOVES = {
   'a planned move': PLANNED,
   'a planned move whose users were not observed': begin({ ...healthy, facts: factsWithoutUsers }),
   'a planned move without workers': begin(healthy, [], plain),
-  'a planned move whose home is lost': altered(PLANNED, { lostRegion: { region: HOME, since: later(99) } }),
+  'a planned move whose home is lost': altered(PLANNED, { lostRegion: { region: HOME, since: timeAt(99) } }),
   'a planned move whose users fail': altered(PLANNED, users('all', 'all', 'some')),
   'a planned move whose users fail in an impaired home': altered(begin(judged('impaired', healthy)), users('some')),
   'a planned move whose users are served again': altered(PLANNED, users('some', 'some', 'all')),
@@ -86,7 +86,7 @@ const seeing = (result: FenceObservation['services'][number]): FenceObservation 
   workers: [],
 });
 const tasks = (desired: number, running: number) =>
-  seeing({ ok: true, value: service({ region: HOME, min: 0, desired, running }) });
+  seeing({ ok: true, value: observedService({ region: HOME, min: 0, desired, running }) });
 const HOMES = {
   runs: tasks(2, 2),
   drains: tasks(0, 2),
@@ -153,7 +153,7 @@ test('the fence disables crons and consumers only for a planned read replica pro
 describe('the fence of a read replica', () => {
   const capacity = { title: 'Warm up', ask: 'Is it warm?', on: ['promote' as const], within_minutes: 10 };
   const withOwnStep = { ...app, steps: { capacity } };
-  const scaled = (seconds: number) => ended('scale-out', seconds);
+  const scaled = (seconds: number) => stepDone('scale-out', seconds);
 
   test.each<[string, Events, ApplicationConfig]>([
     ['has not begun', [], app],
@@ -166,7 +166,7 @@ describe('the fence of a read replica', () => {
   });
   test.each<[string, Events, ApplicationConfig, number]>([
     ['the scale-out', [scaled(700)], app, 600],
-    ['a later own step', [scaled(700), ended('own-capacity', 900)], withOwnStep, 800],
+    ['a later own step', [scaled(700), stepDone('own-capacity', 900)], withOwnStep, 800],
     ['a Retry after the scale-out', [scaled(700), retried('fence', 1_200)], app, 0],
   ])('a read replica’s fence starts its time limit after %s', (_, events, of, waited_s) => {
     const context = begin(replica, events, of);
@@ -182,7 +182,7 @@ describe('the fence when the standby database has no instance', () => {
     withDatabase(from, { addInstance: { id: 'added', cluster: 'shop-usw2', class: 'db.r6g.large', when } });
   const headless = adding('before-move');
   const noted = (note: Extract<Events[number]['event'], { type: 'step-noted' }>['data']['note'], seconds: number) =>
-    timed({ type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note } }, seconds);
+    eventAt({ type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note } }, seconds);
   const serves = (seconds: number) => noted({ kind: 'instance-serves', instance: 'added' }, seconds);
 
   test('the fence keeps a reachable home running until the standby’s new instance is available', () => {
@@ -197,7 +197,7 @@ describe('the fence when the standby database has no instance', () => {
     ['home is lost', adding('before-move', lost), [], 3],
     ['the instance comes after the move', adding('after-move'), [], 15],
     ['no instance is planned', impaired, [], 15],
-    ['the writer has moved', headless, [ended('promote-database', 99)], 15],
+    ['the writer has moved', headless, [stepDone('promote-database', 99)], 15],
     ['the instance served before it began', headless, [serves(70)], 15],
   ])('the fence does not wait for a new database instance if %s', (_, from, events, limit_s) => {
     const context = begin(from, events);
@@ -263,7 +263,7 @@ function leaveEcsUnanswered(): readonly string[] {
 test.each([
   [3_000, 'at most', MOVES['a forced move']],
   [2_000, 'if that is the rest of the limit', elapse(13, MOVES['a forced move'])],
-  [2_000, 'also after a wait for capacity', elapse(600 + 428, begin(replica, [ended('scale-out', 700)]))],
+  [2_000, 'also after a wait for capacity', elapse(600 + 428, begin(replica, [stepDone('scale-out', 700)]))],
   [500, 'at least', elapse(20, MOVES['a forced move'])],
 ])('a fence call to an unresponsive region times out after %i ms %s', async (limit_ms, _, context) => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

@@ -10,16 +10,19 @@ import {
   getBestEffortFenceLimit_s,
   getFenceTimeLimit_s,
 } from '../../../../lambdas/steps/fence/step.ts';
-import { setCapacity } from '../../../core/acts.ts';
-import { config, HOME, planned, service, shop } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { actsIn, contextOf, silent, throttled } from '../fixture.ts';
+import { capacityAct } from '../../../core/acts.ts';
+import { buildPlanAndFacts, buildTestConfig, getShop, HOME, observedService } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { buildStepContext, listDecidedActs, silent, throttled } from '../fixture.ts';
 
 type Seen = FenceObservation['services'][number];
-const lost = planned('lost');
-const impaired = planned('impaired');
-const at = (seconds: number, from = impaired, app = shop()) => contextOf('fence', seconds, { from, app });
-const ok = (change: Partial<ServiceObserved> = {}): Seen => ({ ok: true, value: service({ region: HOME, ...change }) });
+const lost = buildPlanAndFacts('lost');
+const impaired = buildPlanAndFacts('impaired');
+const at = (seconds: number, from = impaired, app = getShop()) => buildStepContext('fence', seconds, { from, app });
+const ok = (change: Partial<ServiceObserved> = {}): Seen => ({
+  ok: true,
+  value: observedService({ region: HOME, ...change }),
+});
 const stopped = (name: string, running = 0): Seen => ok({ name, min: 0, desired: 0, running });
 const no: Seen = { ok: false, failure: silent };
 const decideFence = (
@@ -49,13 +52,13 @@ describe('the fence of a forced move', () => {
     ok({ name: 'orders', min: 2, desired: 3, max: 12 }),
   ];
   test('scales every service in the home region to zero', () => {
-    expect(actsIn(decideFence(running, at(100)))).toEqual([
-      setCapacity('ecs web', 'us-east-1', [0, 0, 24]),
-      setCapacity('ecs orders', 'us-east-1', [0, 0, 12]),
+    expect(listDecidedActs(decideFence(running, at(100)))).toEqual([
+      capacityAct('ecs web', 'us-east-1', [0, 0, 24]),
+      capacityAct('ecs orders', 'us-east-1', [0, 0, 12]),
     ]);
   });
   test('stops the reachable services when another service cannot be read', () => {
-    expect(actsIn(decideFence([no, running[1] ?? no], at(100)))).toHaveLength(1);
+    expect(listDecidedActs(decideFence([no, running[1] ?? no], at(100)))).toHaveLength(1);
   });
   test('ends at its time limit if a read of home is denied, and quotes AWS', () => {
     const denied: Seen = { ok: false, failure: { kind: 'refused', text: 'AccessDenied: by policy' } };
@@ -110,8 +113,8 @@ describe('the fence of a forced move', () => {
 describe('the fence of a home whose load balancer Muster may close', () => {
   const LISTENER =
     'arn:aws:elasticloadbalancing:us-east-1:111122223333:listener/app/shop-use1/50dc6c495c0c9188/f2f7dc8efc522ab2';
-  const closable = shop(
-    config((raw) => {
+  const closable = getShop(
+    buildTestConfig((raw) => {
       raw.applications.shop['fence'] = { listeners: [LISTENER] };
     }),
   );
@@ -126,9 +129,9 @@ describe('the fence of a home whose load balancer Muster may close', () => {
     const decision = decideFence([ok({ min: 4, desired: 6, max: 24, running: 6 }), stopped('orders')], atHome(100), [
       door(),
     ]);
-    expect(actsIn(decision)).toEqual([
+    expect(listDecidedActs(decision)).toEqual([
       { kind: 'close-listener', listener: LISTENER },
-      setCapacity('ecs web', 'us-east-1', [0, 0, 24]),
+      capacityAct('ecs web', 'us-east-1', [0, 0, 24]),
     ]);
   });
   test('a blocked listener confirms the fence while the tasks behind it still drain', () => {
@@ -136,7 +139,7 @@ describe('the fence of a home whose load balancer Muster may close', () => {
       do: 'done',
       outcome: 'done',
       data: { fence: 'closed' },
-      detail: naming(503, 'web 6'),
+      detail: textContaining(503, 'web 6'),
     });
   });
   test('the fence waits for a task that is not behind the load balancer', () => {
@@ -157,11 +160,11 @@ describe('the fence of a home whose load balancer Muster may close', () => {
     const decision = decideFence([stopped('web', 6), stopped('orders')], atHome(114), [barred]);
     expect(decision).toMatchObject({
       outcome: 'unconfirmed',
-      detail: naming('priority 1'),
+      detail: textContaining('priority 1'),
     });
   });
   test('a planned move does not block the home region’s listener', () => {
-    expect(fence.definition.describe(planned('healthy').plan, closable)).toMatchObject({ applies: false });
+    expect(fence.definition.describe(buildPlanAndFacts('healthy').plan, closable)).toMatchObject({ applies: false });
     expect(fence.definition.describe(impaired.plan, closable)).toMatchObject({
       calls: ['elasticloadbalancing:CreateRule', 'application-autoscaling:RegisterScalableTarget', 'ecs:UpdateService'],
     });
@@ -169,14 +172,14 @@ describe('the fence of a home whose load balancer Muster may close', () => {
 });
 
 describe('a planned move', () => {
-  const healthy = planned('healthy');
-  const working = shop(
-    config((raw) => {
+  const healthy = buildPlanAndFacts('healthy');
+  const working = getShop(
+    buildTestConfig((raw) => {
       Object.assign((raw.applications.shop['services'] as object[])[1] ?? {}, { worker: true });
     }),
   );
   test('a planned move without worker services needs no fence', () => {
-    expect(fence.definition.describe(healthy.plan, shop())).toEqual({
+    expect(fence.definition.describe(healthy.plan, getShop())).toEqual({
       applies: false,
       why: expect.any(String),
     });
@@ -184,7 +187,7 @@ describe('a planned move', () => {
   test('the fence of a planned move stops only worker services', () => {
     const running = ok({ name: 'orders', min: 2, desired: 3, max: 12, running: 3 });
     const decision = decideFence([running], at(100, healthy, working));
-    expect(actsIn(decision)).toEqual([setCapacity('ecs orders', 'us-east-1', [0, 0, 12])]);
+    expect(listDecidedActs(decision)).toEqual([capacityAct('ecs orders', 'us-east-1', [0, 0, 12])]);
     expect(decideFence([stopped('orders')], at(101, healthy, working))).toMatchObject({
       outcome: 'done',
     });

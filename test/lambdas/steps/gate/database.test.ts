@@ -8,11 +8,11 @@ import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { findDatabaseBlocker } from '../../../../lambdas/steps/gate/database.ts';
 import { withGate } from '../../../../lambdas/steps/gate/with-gate.ts';
 import { withReplica } from '../../../../sandbox/world/databases.ts';
-import { approvedOperation, database, members } from '../../../core/fixture.ts';
-import { fakeAws, no } from '../../aws.ts';
-import { ended } from '../fixture.ts';
-import { cluster, healthy, lost } from '../promotion.ts';
-import { createContext, SHOP } from '../promotion-events.ts';
+import { approvedOperation, listMembers, observedDatabase } from '../../../core/fixture.ts';
+import { clientError, fakeAws } from '../../aws.ts';
+import { stepDone } from '../fixture.ts';
+import { cluster, FORCED_PROMOTE, PLANNED_PROMOTE } from '../promotion.ts';
+import { buildPromotionContext, SHOP } from '../promotion-events.ts';
 
 // The statuses of "Viewing DB cluster status" and "Viewing Amazon RDS DB instance status".
 const BACKGROUND = `backing-up configuring-enhanced-monitoring configuring-iam-database-auth configuring-log-exports
@@ -24,14 +24,14 @@ const DISRUPTIVE = `backtracking cloning-failed converting-to-vpc creating delet
   restore-error starting stopped stopping storage-config-upgrade storage-full upgrade-failed upgrading`.split(/\s+/);
 const STATUSES = ['available', ...BACKGROUND, 'a-new-status', ...DISRUPTIVE];
 
-const AURORA = approvedOperation([], healthy);
+const AURORA = approvedOperation([], PLANNED_PROMOTE);
 const REPLICA_PLAN = {
-  ...healthy.plan,
-  database: { ...(healthy.plan.database as DatabasePlan), kind: 'rds-replica' },
+  ...PLANNED_PROMOTE.plan,
+  database: { ...(PLANNED_PROMOTE.plan.database as DatabasePlan), kind: 'rds-replica' },
 } as const;
 const REPLICA: Operation = { ...AURORA, plan: REPLICA_PLAN };
 const isBlocked = (move: Operation, change: Partial<DatabaseObserved>): boolean =>
-  findDatabaseBlocker(move, known(database(change))) !== undefined;
+  findDatabaseBlocker(move, known(observedDatabase(change))) !== undefined;
 const showReplica = (status: string, Status = 'replicating'): Partial<DatabaseObserved> => ({
   status,
   replica: {
@@ -56,22 +56,22 @@ test('a switchover waits for a cluster or its only instance, except during backg
 });
 
 test('a switchover waits for the global cluster and for an unfinished copy', () => {
-  const resyncing = members('home').map((member) => ({ ...member, synchronization: 'pending-resync' }));
+  const resyncing = listMembers('home').map((member) => ({ ...member, synchronization: 'pending-resync' }));
   expect([isBlocked(AURORA, { status: 'upgrading' }), isBlocked(AURORA, { members: resyncing })]).toEqual([true, true]);
 });
 
-const users = lost.facts.users ?? expect.unreachable();
+const users = FORCED_PROMOTE.facts.users ?? expect.unreachable();
 test('in an outage, the only background work that delays a replica is a backup', () => {
   const rescue = { ...REPLICA, facts: { ...REPLICA.facts, users } };
   expect(STATUSES.filter((status) => isBlocked(rescue, showReplica(status)))).toEqual(['backing-up', ...DISRUPTIVE]);
 });
 
 test.each<[string, Operation, Partial<DatabaseObserved>]>([
-  ['a forced move', approvedOperation([], lost), {}],
+  ['a forced move', approvedOperation([], FORCED_PROMOTE), {}],
   ['a switchover whose users already fail', { ...AURORA, facts: { ...AURORA.facts, users } }, {}],
-  ['people who have pressed Skip', approvedOperation([ended('preflight', 90, 'skipped')], healthy), {}],
+  ['people who have pressed Skip', approvedOperation([stepDone('preflight', 90, 'skipped')], PLANNED_PROMOTE), {}],
   ['a switchover that has begun', AURORA, { status: 'switching-over' }],
-  ['a writer that has arrived', AURORA, { members: members('standby') }],
+  ['a writer that has arrived', AURORA, { members: listMembers('standby') }],
 ])('no status delays %s', (_, move, change) => {
   expect(isBlocked(move, { standbyCluster: cluster('modifying'), ...change })).toBe(false);
 });
@@ -80,10 +80,10 @@ test.each<[string, Decision<never, never>]>([
   ['stops the services', { do: 'change', changes: [] }],
   ['asks people to stop all writes', { do: 'pause', why: '', options: { isQuestion: true } }],
 ])('the replica is read again before the fence %s, even right after preflight', async (_, decision) => {
-  fakeAws({ DescribeDBInstances: no('DBInstanceNotFound') });
+  fakeAws({ DescribeDBInstances: clientError('DBInstanceNotFound') });
   onTestFinished(() => void vi.restoreAllMocks());
-  const events = [ended('preflight', 100), ended('scale-out', 101)];
-  const context = createContext({ ...healthy, plan: REPLICA_PLAN }, events, 102, withReplica(SHOP));
+  const events = [stepDone('preflight', 100), stepDone('scale-out', 101)];
+  const context = buildPromotionContext({ ...PLANNED_PROMOTE, plan: REPLICA_PLAN }, events, 102, withReplica(SHOP));
   const stopsUsers: Step<null, never> = {
     definition: fence,
     getTimeLimit_s: () => 15,

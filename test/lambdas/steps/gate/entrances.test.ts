@@ -2,17 +2,17 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { listProbedEntrances } from '../../../../core/base/config/entrances.ts';
 import { listEntranceObjections } from '../../../../lambdas/steps/gate/entrances.ts';
 import { checkEntrancesInDrill } from '../../../../lambdas/steps/health-checks/entrances.ts';
-import { HOME, planned, shop } from '../../../core/fixture.ts';
-import { withApi } from '../../entrances-fixture.ts';
-import { connect, net } from '../../web.ts';
-import { contextOf } from '../fixture.ts';
+import { buildPlanAndFacts, getShop, HOME } from '../../../core/fixture.ts';
+import { withApiEntrance } from '../../entrances-fixture.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { buildStepContext } from '../fixture.ts';
 
 function answerWith(atHome: number, inStandby: number): void {
-  net.resolve = (_, name) => [name.includes(HOME) ? '192.0.2.1' : '192.0.2.2'];
-  net.ask = ({ host }) => ({ status: host === '192.0.2.1' ? atHome : inStandby });
+  fakeNetwork.resolve = (_, name) => [name.includes(HOME) ? '192.0.2.1' : '192.0.2.2'];
+  fakeNetwork.ask = ({ host }) => ({ status: host === '192.0.2.1' ? atHome : inStandby });
 }
 
-beforeEach(connect);
+beforeEach(stubNetwork);
 afterEach(() => vi.restoreAllMocks());
 
 test.each([
@@ -25,8 +25,8 @@ test.each([
   ['fails while home is lost', 'lost', 200, 503, false, 0],
 ] as const)('judges an entrance before a move that %s', async (_, verdict, atHome, inStandby, needsWriter, count) => {
   answerWith(atHome, inStandby);
-  const app = withApi({ ...shop(), verify: { ...shop().verify, needsWriter } });
-  const context = contextOf('preflight', 100, { app, from: planned(verdict, { app }) });
+  const app = withApiEntrance({ ...getShop(), verify: { ...getShop().verify, needsWriter } });
+  const context = buildStepContext('preflight', 100, { app, from: buildPlanAndFacts(verdict, { app }) });
   expect(await listEntranceObjections(context)).toHaveLength(count);
 });
 
@@ -41,15 +41,15 @@ test.each([
   'a drill probes a further entrance in the standby: HTTP %i with `needsWriter: %s`',
   async (status, needsWriter, result) => {
     answerWith(200, status);
-    const app = withApi({ ...shop(), verify: { ...shop().verify, needsWriter } });
+    const app = withApiEntrance({ ...getShop(), verify: { ...getShop().verify, needsWriter } });
     expect(await checkEntrancesInDrill(app)).toMatchObject([{ result }]);
   },
 );
 
 test('`needsWriter` does not excuse an entrance that passes some of a drill’s probes', async () => {
   answerWith(200, 503);
-  net.ask = vi.fn(net.ask).mockReturnValueOnce({ status: 200 });
-  const app = withApi({ ...shop(), verify: { ...shop().verify, needsWriter: true } });
+  fakeNetwork.ask = vi.fn(fakeNetwork.ask).mockReturnValueOnce({ status: 200 });
+  const app = withApiEntrance({ ...getShop(), verify: { ...getShop().verify, needsWriter: true } });
   expect(await checkEntrancesInDrill(app)).toMatchObject([{ result: 'fail' }]);
 });
 
@@ -58,8 +58,8 @@ test.each([
   ['awselb/2.0', 'fail'],
 ])('with `needsWriter` and a smoke test of the entrance, a 503 from %s is judged as %s', async (server, result) => {
   answerWith(200, 503);
-  net.ask = () => ({ status: 503, headers: { server } });
-  const app = withApi({ ...shop(), verify: { ...shop().verify, needsWriter: true } });
+  fakeNetwork.ask = () => ({ status: 503, headers: { server } });
+  const app = withApiEntrance({ ...getShop(), verify: { ...getShop().verify, needsWriter: true } });
   const smokeTests = listProbedEntrances(app).map(({ verify }) => ({
     kind: 'http' as const,
     name: 'list',

@@ -2,38 +2,38 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { listPageObjections } from '../../../../lambdas/steps/gate/pages.ts';
-import { later, planned, shop } from '../../../core/fixture.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
-import { connect, net } from '../../web.ts';
-import { contextOf, ended } from '../fixture.ts';
+import { buildPlanAndFacts, getShop, timeAt } from '../../../core/fixture.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { buildStepContext, stepDone } from '../fixture.ts';
 
 const [HOME_IP, STANDBY_IP] = ['192.0.2.1', '192.0.2.2'];
 const OBJECTION = ['The smoke test cart fails only in us-west-2 (Skip if it needs the writer)'];
 
-const DEPENDENCIES = { environment: ENVIRONMENT, ledger: memoryLedger({ now: () => later(100) }) };
+const DEPENDENCIES = { environment: ENVIRONMENT, ledger: createMemoryLedger({ now: () => timeAt(100) }) };
 
 const buildPage = (name: string, keys = {}) =>
   ({ kind: 'http', name, url: `https://shop.example.com/${name}`, status: 200, within_ms: 5_000, ...keys }) as const;
 
 const buildApp = (smokeTests = [buildPage('cart')], keys: object = {}, host?: string): ApplicationConfig => ({
-  ...shop(),
+  ...getShop(),
   drill: { smokeTests, tables: [], buckets: [], ...(host && { host }) },
   ...keys,
 });
 
 function answerWith(atHome: number, inStandby: number): void {
-  net.ask = ({ host }) => ({ status: host === HOME_IP ? atHome : inStandby });
+  fakeNetwork.ask = ({ host }) => ({ status: host === HOME_IP ? atHome : inStandby });
 }
 
 function listObjections(app = buildApp(), change: (move: Operation) => Operation = (move) => move, isScaledOut = true) {
-  const events = isScaledOut ? [ended('scale-out', 90)] : [];
-  const context = contextOf('preflight', 100, { app, events, from: planned('healthy', { app }) });
+  const events = isScaledOut ? [stepDone('scale-out', 90)] : [];
+  const context = buildStepContext('preflight', 100, { app, events, from: buildPlanAndFacts('healthy', { app }) });
   return listPageObjections({ ...context, ...DEPENDENCIES, operation: change(context.operation) });
 }
 
 beforeEach(() => {
-  connect();
-  net.resolve = (_, name) => [name === shop().traffic.standby.target ? STANDBY_IP : HOME_IP];
+  stubNetwork();
+  fakeNetwork.resolve = (_, name) => [name === getShop().traffic.standby.target ? STANDBY_IP : HOME_IP];
   answerWith(200, 500);
 });
 afterEach(() => vi.restoreAllMocks());
@@ -53,28 +53,28 @@ test.each([
 
 test('a single error is forgiven', async () => {
   let count = 0;
-  net.ask = ({ host }) => ({ status: host === STANDBY_IP && ++count === 1 ? 500 : 200 });
+  fakeNetwork.ask = ({ host }) => ({ status: host === STANDBY_IP && ++count === 1 ? 500 : 200 });
   expect([await listObjections(), count]).toEqual([[], 2]);
 });
 
 test('a move that also repairs a page is not held', async () => {
-  net.ask = ({ host, path }) => ({ status: path === (host === HOME_IP ? '/help' : '/cart') ? 500 : 200 });
+  fakeNetwork.ask = ({ host, path }) => ({ status: path === (host === HOME_IP ? '/help' : '/cart') ? 500 : 200 });
   expect(await listObjections(buildApp([buildPage('cart'), buildPage('help')]))).toEqual([]);
 });
 
 test.each([
   ['has another host', { url: 'https://test.example.com/cart' }],
-  ['is the health endpoint', { url: shop().verify.healthUrl }],
+  ['is the health endpoint', { url: getShop().verify.healthUrl }],
   ['may be slow', { within_ms: 5_001 }],
 ])('a smoke test is not sent if it %s', async (_, keys) => {
-  expect([await listObjections(buildApp([buildPage('cart', keys)])), net.sent]).toEqual([[], []]);
+  expect([await listObjections(buildApp([buildPage('cart', keys)])), fakeNetwork.sent]).toEqual([[], []]);
 });
 
 test.each<[string, (move: Operation) => Operation]>([
   ['a rescue', (move) => ({ ...move, plan: { ...move.plan, forced: true } }) as Operation],
   ['an alert', (move) => ({ ...move, facts: { ...move.facts, alert: { since: '', isPartial: true } } }) as Operation],
 ])('no page is sent in %s', async (_, change) => {
-  expect([await listObjections(buildApp(), change), net.sent]).toEqual([[], []]);
+  expect([await listObjections(buildApp(), change), fakeNetwork.sent]).toEqual([[], []]);
 });
 
 const LISTENER = { listener: { arn: 'arn:listener', page: true } };
@@ -84,17 +84,24 @@ test.each([
   ['has a step that may open the standby', { steps: { ready: { title: 'Open', function: 'open' } } }],
   ['shows a maintenance page, and has no drill.host', LISTENER],
 ])('no page is sent if the team %s', async (_, keys) => {
-  const context = contextOf('preflight', 100, { from: planned('healthy'), events: [ended('scale-out', 90)] });
-  expect([await listPageObjections({ ...context, ...DEPENDENCIES, app: buildApp(undefined, keys) }), net.sent]).toEqual(
-    [[], []],
-  );
+  const context = buildStepContext('preflight', 100, {
+    from: buildPlanAndFacts('healthy'),
+    events: [stepDone('scale-out', 90)],
+  });
+  expect([
+    await listPageObjections({ ...context, ...DEPENDENCIES, app: buildApp(undefined, keys) }),
+    fakeNetwork.sent,
+  ]).toEqual([[], []]);
 });
 
 test('behind a maintenance page, the standby is asked under drill.host', async () => {
-  const context = contextOf('preflight', 100, { from: planned('healthy'), events: [ended('scale-out', 90)] });
+  const context = buildStepContext('preflight', 100, {
+    from: buildPlanAndFacts('healthy'),
+    events: [stepDone('scale-out', 90)],
+  });
   const app = buildApp(undefined, LISTENER, 'ready.example.com');
   expect(await listPageObjections({ ...context, ...DEPENDENCIES, app })).toEqual(OBJECTION);
-  expect(net.sent.map(({ servername }) => servername)).toEqual([
+  expect(fakeNetwork.sent.map(({ servername }) => servername)).toEqual([
     'ready.example.com',
     'ready.example.com',
     'shop.example.com',
@@ -102,7 +109,7 @@ test('behind a maintenance page, the standby is asked under drill.host', async (
 });
 
 test('a page counts only once the cold services have started', async () => {
-  const services = shop().services.map((service) => ({ ...service, idle: { min: 0, desired: 0, max: 2 } }));
+  const services = getShop().services.map((service) => ({ ...service, idle: { min: 0, desired: 0, max: 2 } }));
   const app = buildApp(undefined, { services });
   expect([await listObjections(app, undefined, false), await listObjections(app)]).toEqual([[], OBJECTION]);
 });

@@ -6,67 +6,67 @@ import { type IsolationObservation, isolate } from '../../../../lambdas/steps/is
 import { withIsolation } from '../../../../sandbox/rehearsal/scenarios/isolation.ts';
 import {
   approvedOperation,
-  config,
+  buildPlanAndFacts,
+  buildTerms,
+  buildTestConfig,
+  eventAt,
+  getShop,
   HOME,
-  ID,
-  later,
-  planned,
+  OPERATION_ID,
   STANDBY,
-  shop,
-  termsWith,
-  timed,
+  timeAt,
 } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { fakeAws, silence } from '../../aws.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import { connect, net } from '../../web.ts';
-import { acted, changesOf, ended, silent } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { fakeAws, timeoutError } from '../../aws.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { listChanges, silent, stepActing, stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
-const app = shop(withIsolation('shop')(config()));
-const real = planned('healthy', { app });
+const app = getShop(withIsolation('shop')(buildTestConfig()));
+const real = buildPlanAndFacts('healthy', { app });
 const drill = { ...real, plan: { ...real.plan, drill: { isLive: true as const } } };
 
 const noted = (note: Note, step: 'isolate' | 'verify' = 'isolate') =>
-  timed({ type: 'step-noted', by: `step:${step}`, data: { step, note } }, 110);
-const PASS: Note = { kind: 'checks-pass', since: later(110) };
-const VERIFIED = [noted(PASS, 'verify'), ended('verify', 99)];
+  eventAt({ type: 'step-noted', by: `step:${step}`, data: { step, note } }, 110);
+const PASS: Note = { kind: 'checks-pass', since: timeAt(110) };
+const VERIFIED = [noted(PASS, 'verify'), stepDone('verify', 99)];
 const CALLED = [
   ...VERIFIED,
-  acted('isolate', { kind: 'start-experiment', template: 'EXT', region: STANDBY, cutFrom: HOME }, 101),
+  stepActing('isolate', { kind: 'start-experiment', template: 'EXT', region: STANDBY, cutFrom: HOME }, 101),
 ];
 const STARTED = [...CALLED, noted({ kind: 'experiment-started', experiment: 'EXP1', commands: [] })];
 const FAILED = [...STARTED, noted({ kind: 'isolation-failed', says: 'HTTP 503' })];
 
-const BASE = looking('isolate', 100, { app, from: drill }).context;
+const BASE = buildObserveContext('isolate', 100, { app, from: drill }).context;
 function at(seconds: number, events = STARTED): StepContext {
-  const operation = approvedOperation(events, drill, termsWith(app));
+  const operation = approvedOperation(events, drill, buildTerms(app));
   return {
     ...BASE,
     operation,
     state: operation.steps.get('isolate'),
-    now_ms: Date.parse(later(seconds)),
+    now_ms: Date.parse(timeAt(seconds)),
     elapsed_s: seconds - 100,
-    ledger: memoryLedger({ now: () => later(seconds) }),
+    ledger: createMemoryLedger({ now: () => timeAt(seconds) }),
     environment: { ...BASE.environment, experimentTemplateIds: { shop: 'EXT' } },
   };
 }
 const fis = (status: string, usersProblem?: string) =>
   ({
     usersProblem,
-    experimentResult: { ok: true, value: { state: { status }, endTime: new Date(later(400)) } },
+    experimentResult: { ok: true, value: { state: { status }, endTime: new Date(timeAt(400)) } },
   }) as IsolationObservation;
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  net.resolve = (_, name) => [name === app.traffic.home.target ? '192.0.2.1' : '203.0.113.1'];
-  net.ask = () => ({ status: 200 });
-  connect();
+  fakeNetwork.resolve = (_, name) => [name === app.traffic.home.target ? '192.0.2.1' : '203.0.113.1'];
+  fakeNetwork.ask = () => ({ status: 200 });
+  stubNetwork();
 });
 afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
-  Object.assign(net, { resolve: () => undefined, ask: () => ({ status: 200 }) });
+  Object.assign(fakeNetwork, { resolve: () => undefined, ask: () => ({ status: 200 }) });
 });
 
 async function observe(events: typeof STARTED): Promise<IsolationObservation> {
@@ -79,7 +79,7 @@ async function observe(events: typeof STARTED): Promise<IsolationObservation> {
   return observation as IsolationObservation;
 }
 async function perform(observation: IsolationObservation, context: StepContext): Promise<void> {
-  for (const { action } of changesOf(isolate.decide(observation, context))) await isolate.perform?.(action, context);
+  for (const { action } of listChanges(isolate.decide(observation, context))) await isolate.perform?.(action, context);
 }
 
 test('starts the FIS experiment in the standby and records the command to stop it', async () => {
@@ -88,20 +88,20 @@ test('starts the FIS experiment in the standby and records the command to stop i
   const context = at(400, VERIFIED);
   await perform({ usersProblem: undefined }, context);
   expect(calls).toEqual([
-    { name: 'StartExperiment', region: STANDBY, input: { experimentTemplateId: 'EXT', clientToken: ID } },
+    { name: 'StartExperiment', region: STANDBY, input: { experimentTemplateId: 'EXT', clientToken: OPERATION_ID } },
   ]);
   const note = {
     kind: 'experiment-started',
     experiment: 'EXP1',
     commands: ['aws fis stop-experiment --region us-west-2 --id EXP1'],
   };
-  expect(await context.ledger.read(context.ledger.op(ID))).toMatchObject([
+  expect(await context.ledger.read(context.ledger.op(OPERATION_ID))).toMatchObject([
     { event: { type: 'step-noted', data: { step: 'isolate', note } } },
   ]);
 });
 
 test('a failing health check stops the running FIS experiment', async () => {
-  net.ask = ({ method }) => ({ status: method === 'GET' ? 503 : 200 });
+  fakeNetwork.ask = ({ method }) => ({ status: method === 'GET' ? 503 : 200 });
   const calls = fakeAws({ GetExperiment: { experiment: { state: { status: 'running' } } }, StopExperiment: {} });
   await perform(await observe(STARTED), at(200));
   expect(calls).toEqual(
@@ -121,20 +121,23 @@ test('an unrelated firing alarm does not block the FIS experiment', async () => 
 
 test('gives up starting the experiment when an alarm keeps firing or FIS never answers', () => {
   const ringing = { usersProblem: undefined, alarmsProblem: 'the alarm rings' };
-  expect(isolate.decide(ringing, at(400, VERIFIED))).toMatchObject({ do: 'done', detail: naming('the alarm rings') });
+  expect(isolate.decide(ringing, at(400, VERIFIED))).toMatchObject({
+    do: 'done',
+    detail: textContaining('the alarm rings'),
+  });
   expect([519, 520].map((seconds) => isolate.decide({ usersProblem: undefined }, at(seconds, CALLED)))).toMatchObject([
     { do: 'change' },
-    { do: 'done', detail: naming('FIS did not answer') },
+    { do: 'done', detail: textContaining('FIS did not answer') },
   ]);
 });
 
 test('keeps checking the application while FIS does not answer', async () => {
-  fakeAws({ GetExperiment: silence() });
+  fakeAws({ GetExperiment: timeoutError() });
   expect(isolate.decide(await observe(STARTED), at(200))).toEqual({
     do: 'wait',
-    why: naming('EXP1', 'unknown', 'no answer'),
+    why: textContaining('EXP1', 'unknown', 'no answer'),
   });
-  expect(net.sent.map(({ method }) => method)).toContain('POST');
+  expect(fakeNetwork.sent.map(({ method }) => method)).toContain('POST');
 });
 
 test('the isolate step’s time limit is the experiment’s duration plus 17 minutes', () => {
@@ -151,7 +154,7 @@ test('the isolate step’s time limit is the experiment’s duration plus 17 min
 test('records health check results only while the FIS experiment is running', () => {
   const notes = (observation: IsolationObservation) =>
     isolate.listEventsToRecord?.(observation, at(200)).map(({ data }) => data);
-  expect(notes(fis('running'))).toEqual([{ step: 'isolate', note: { kind: 'checks-pass', since: later(200) } }]);
+  expect(notes(fis('running'))).toEqual([{ step: 'isolate', note: { kind: 'checks-pass', since: timeAt(200) } }]);
   expect(notes(fis('running', 'HTTP 503'))).toEqual([
     { step: 'isolate', note: { kind: 'isolation-failed', says: 'HTTP 503' } },
   ]);
@@ -163,22 +166,22 @@ test('records health check results only while the FIS experiment is running', ()
 test('the isolate step ends unconfirmed when the writer was moved back by hand', () => {
   const data = { step: 'isolate', writer: HOME, movement: 'settled' };
   const back = [
-    ended('promote-database', 80),
+    stepDone('promote-database', 80),
     ...STARTED,
-    timed({ type: 'database-observed', by: 'muster', data } as never, 300),
+    eventAt({ type: 'database-observed', by: 'muster', data } as never, 300),
   ];
   expect(isolate.decide(fis('running'), at(310, back)).do).toBe('wait');
   expect(isolate.decide(fis('stopped', 'HTTP 503'), at(410, back))).toEqual({
     do: 'done',
     outcome: 'unconfirmed',
-    detail: naming('moved back'),
+    detail: textContaining('moved back'),
   });
 });
 
 test.each([
-  ['passed', 'it went well', [...STARTED, ended('isolate', 410, 'done', { result: 'passed' }, 'it went well')]],
-  ['stopped', 'an alarm', [...STARTED, ended('isolate', 410, 'unconfirmed', { result: 'stopped' }, 'an alarm')]],
-  ['stopped', 'skipped', [...FAILED, ended('isolate', 410, 'skipped', undefined, 'skipped')]],
+  ['passed', 'it went well', [...STARTED, stepDone('isolate', 410, 'done', { result: 'passed' }, 'it went well')]],
+  ['stopped', 'an alarm', [...STARTED, stepDone('isolate', 410, 'unconfirmed', { result: 'stopped' }, 'an alarm')]],
+  ['stopped', 'skipped', [...FAILED, stepDone('isolate', 410, 'skipped', undefined, 'skipped')]],
   ['not-measured', 'it did not run', VERIFIED],
 ])('a drill’s isolation result is `%s` with the detail "%s"', (result, detail, events) => {
   const { operation } = at(500, events);
@@ -189,6 +192,6 @@ test.each([
 });
 
 test('a real move has no isolation result', () => {
-  const operation = approvedOperation([], real, termsWith(app));
+  const operation = approvedOperation([], real, buildTerms(app));
   expect([findIsolationResult(operation), wasIsolationStopped(operation)]).toEqual([undefined, false]);
 });

@@ -4,28 +4,28 @@ import { findIsolationResult } from '../../../../core/steps/isolate/result.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { type IsolationObservation, isolate } from '../../../../lambdas/steps/isolate/step.ts';
 import { withIsolation } from '../../../../sandbox/rehearsal/scenarios/isolation.ts';
-import { config, HOME, later, planned, STANDBY, shop, timed } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { type Answer, fails, fakeAws } from '../../aws.ts';
-import { connect, net } from '../../web.ts';
-import { acted, actsIn, contextOf, ended, silent } from '../fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, eventAt, getShop, HOME, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { type FakeAwsAnswer, fakeAws, serverError } from '../../aws.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { buildStepContext, listDecidedActs, silent, stepActing, stepDone } from '../fixture.ts';
 
-const app = shop(withIsolation('shop')(config()));
-const real = planned('healthy', { app });
+const app = getShop(withIsolation('shop')(buildTestConfig()));
+const real = buildPlanAndFacts('healthy', { app });
 const drill = { ...real, plan: { ...real.plan, drill: { isLive: true as const } } };
 const START = { kind: 'start-experiment', template: 'EXTshop', region: STANDBY, cutFrom: HOME } as const;
 const STOP = { kind: 'stop-experiment', id: 'EXP1' };
 
-const noted = (note: Note) => timed({ type: 'step-noted', by: 'step:isolate', data: { step: 'isolate', note } }, 110);
-const VERIFIED = [ended('verify', 99)];
-const CALLED = [...VERIFIED, acted('isolate', START, 101)];
+const noted = (note: Note) => eventAt({ type: 'step-noted', by: 'step:isolate', data: { step: 'isolate', note } }, 110);
+const VERIFIED = [stepDone('verify', 99)];
+const CALLED = [...VERIFIED, stepActing('isolate', START, 101)];
 const STARTED = [...CALLED, noted({ kind: 'experiment-started', experiment: 'EXP1', commands: [] })];
-const CHECKED = [...STARTED, noted({ kind: 'checks-pass', since: later(110) })];
+const CHECKED = [...STARTED, noted({ kind: 'checks-pass', since: timeAt(110) })];
 const FAILED = [...CHECKED, noted({ kind: 'isolation-failed', says: 'HTTP 503' })];
 
 const at = (seconds: number, events = VERIFIED, templates: object = { shop: 'EXTshop' }) =>
   ({
-    ...contextOf('isolate', seconds, { app, from: drill, events }),
+    ...buildStepContext('isolate', seconds, { app, from: drill, events }),
     environment: { experimentTemplateIds: templates },
   }) as unknown as StepContext;
 const SERVED = { usersProblem: undefined };
@@ -33,22 +33,22 @@ const DOWN = { usersProblem: 'HTTP 503' };
 const fis = (status: string, users: IsolationObservation = SERVED) =>
   ({
     ...users,
-    experimentResult: { ok: true, value: { state: { status, reason: 'Its reason.' }, endTime: new Date(later(400)) } },
+    experimentResult: { ok: true, value: { state: { status, reason: 'Its reason.' }, endTime: new Date(timeAt(400)) } },
   }) as IsolationObservation;
 
 test('the isolate step applies only to an unforced live drill with isolation configured', () => {
   const applies = (change: object, of = app) => isolate.definition.describe({ ...drill.plan, ...change }, of).applies;
   expect(applies({})).toBe(true);
   const others = [{ drill: undefined }, { forced: true }, { kind: 'failback' }].map((change) => applies(change));
-  expect([...others, applies({}, shop())]).toEqual([false, false, false, false]);
+  expect([...others, applies({}, getShop())]).toEqual([false, false, false, false]);
 });
 
 describe('the start of the experiment', () => {
   const RINGING = { ...SERVED, alarmsProblem: 'the alarm rings' };
-  const notMeasured = (text: string) => ({ do: 'done', outcome: 'unconfirmed', detail: naming(text) });
+  const notMeasured = (text: string) => ({ do: 'done', outcome: 'unconfirmed', detail: textContaining(text) });
 
   test('skips the FIS experiment after five minutes of firing alarms or failing health checks', () => {
-    expect(actsIn(isolate.decide(SERVED, at(101)))).toEqual([START]);
+    expect(listDecidedActs(isolate.decide(SERVED, at(101)))).toEqual([START]);
     for (const observation of [RINGING, DOWN]) {
       expect(isolate.decide(observation, at(399)).do).toBe('wait');
       expect(isolate.decide(observation, at(400))).toEqual(notMeasured('Nothing was cut off'));
@@ -56,14 +56,14 @@ describe('the start of the experiment', () => {
   });
 
   test('the FIS experiment requires a verified move, a template and a reachable home', () => {
-    expect(isolate.decide(SERVED, at(101, [ended('verify', 99, 'skipped')]))).toEqual(notMeasured('not verified'));
+    expect(isolate.decide(SERVED, at(101, [stepDone('verify', 99, 'skipped')]))).toEqual(notMeasured('not verified'));
     expect(isolate.decide(SERVED, at(101, VERIFIED, {}))).toEqual(notMeasured('no experiment template'));
-    const lost = timed({ type: 'region-observed', by: 'x', data: { region: HOME, isLost: true } }, 100);
-    expect(isolate.decide(SERVED, at(101, [...VERIFIED, lost]))).toEqual({ do: 'wait', why: naming(HOME) });
+    const lost = eventAt({ type: 'region-observed', by: 'x', data: { region: HOME, isLost: true } }, 100);
+    expect(isolate.decide(SERVED, at(101, [...VERIFIED, lost]))).toEqual({ do: 'wait', why: textContaining(HOME) });
   });
 
   test('repeats an unanswered StartExperiment call while health checks fail', () => {
-    expect(actsIn(isolate.decide(DOWN, at(410, CALLED)))).toEqual([START]);
+    expect(listDecidedActs(isolate.decide(DOWN, at(410, CALLED)))).toEqual([START]);
     expect(isolate.decide(RINGING, at(410, CALLED)).do).toBe('wait');
     expect(isolate.decide(SERVED, at(520, CALLED))).toEqual(notMeasured('it ends by itself'));
   });
@@ -79,8 +79,8 @@ describe('the experiment', () => {
 
   test('stops the FIS experiment once a health check has failed', () => {
     const unseen = { ...DOWN, experimentResult: { ok: false, failure: silent } } as const;
-    expect(actsIn(isolate.decide(unseen, at(200, STARTED)))).toEqual([STOP]);
-    expect(actsIn(isolate.decide(fis('running'), at(200, FAILED)))).toEqual([STOP]);
+    expect(listDecidedActs(isolate.decide(unseen, at(200, STARTED)))).toEqual([STOP]);
+    expect(listDecidedActs(isolate.decide(fis('running'), at(200, FAILED)))).toEqual([STOP]);
     expect(isolate.decide(fis('stopping', DOWN), at(200, FAILED)).do).toBe('wait');
   });
 
@@ -113,7 +113,7 @@ describe('the experiment', () => {
 
   test('skipping the step after failed health checks keeps the result `stopped`', () => {
     const skip = (events: typeof FAILED) =>
-      findIsolationResult(at(900, [...events, ended('isolate', 800, 'skipped')]).operation);
+      findIsolationResult(at(900, [...events, stepDone('isolate', 800, 'skipped')]).operation);
     expect([skip(FAILED)?.result, skip(CHECKED)?.result]).toEqual(['stopped', 'not-measured']);
   });
 
@@ -136,8 +136,8 @@ describe('the experiment', () => {
 describe('the isolate step’s observation', () => {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    net.resolve = (_, name) => [name.includes('use1') ? '192.0.2.1' : '203.0.113.1'];
-    connect();
+    fakeNetwork.resolve = (_, name) => [name.includes('use1') ? '192.0.2.1' : '203.0.113.1'];
+    stubNetwork();
   });
   afterEach(() => {
     vi.useRealTimers();
@@ -145,9 +145,9 @@ describe('the isolate step’s observation', () => {
   });
   const alarm = (StateValue: string) => ({ MetricAlarms: [{ AlarmName: 'shop-no-healthy-targets', StateValue }] });
 
-  async function observe(alarms: Answer, failedWrites = 0): Promise<IsolationObservation> {
+  async function observe(alarms: FakeAwsAnswer, failedWrites = 0): Promise<IsolationObservation> {
     let writes = 0;
-    net.ask = ({ method }) => ({ status: method === 'POST' && writes++ < failedWrites ? 503 : 200, body: '' });
+    fakeNetwork.ask = ({ method }) => ({ status: method === 'POST' && writes++ < failedWrites ? 503 : 200, body: '' });
     fakeAws({ DescribeAlarms: alarms });
     let observation: IsolationObservation | undefined;
     void isolate.observe(at(101)).then((result) => {
@@ -161,13 +161,13 @@ describe('the isolate step’s observation', () => {
     ['ALARM', alarm('ALARM')],
     ['INSUFFICIENT_DATA', alarm('INSUFFICIENT_DATA')],
     ['missing', {}],
-    ['cannot read', fails()],
+    ['cannot read', serverError()],
   ])('an alarm that is not OK blocks the FIS experiment (%s)', async (text, answer) => {
     expect((await observe(answer)).alarmsProblem).toContain(text);
   });
 
   test('reports an outage only after two consecutive failed checks', async () => {
     expect(await observe(alarm('OK'), 1)).toEqual({});
-    expect(await observe(alarm('OK'), 2)).toEqual({ usersProblem: naming('HTTP 503') });
+    expect(await observe(alarm('OK'), 2)).toEqual({ usersProblem: textContaining('HTTP 503') });
   });
 });

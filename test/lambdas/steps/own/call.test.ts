@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { OwnStepEvent } from '../../../../core/aws/changes.ts';
 import { callOwnFunction, parseOwnFunctionAnswer } from '../../../../lambdas/steps/own/call.ts';
-import { shop } from '../../../core/fixture.ts';
-import { fakeAws, no } from '../../aws.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { clientError, fakeAws } from '../../aws.ts';
 
 test.each([
   ['{"status":"done"}', 'done', 'pods is done'],
@@ -33,6 +33,6 @@ test.each([
   ['CodeArtifactUserFailedException', 'failed'],
 ])('the Lambda error %s gives a custom step the status `%s`', async (code, status) => {
   onTestFinished(() => void vi.restoreAllMocks());
-  fakeAws({ Invoke: no(code) });
-  expect(await callOwnFunction(shop(), 'pods', { to: 'us-west-2' } as OwnStepEvent)).toMatchObject({ status });
+  fakeAws({ Invoke: clientError(code) });
+  expect(await callOwnFunction(getShop(), 'pods', { to: 'us-west-2' } as OwnStepEvent)).toMatchObject({ status });
 });

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import type { Dependencies } from '../../../../lambdas/engine/dependencies.ts';
 import { isServingFromStandby } from '../../../../lambdas/steps/preflight/observe-wave.ts';
-import { shop } from '../../../core/fixture.ts';
-import { HOME, placementOf, STANDBY } from '../../../core/placements.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { buildPlacement, HOME, STANDBY } from '../../../core/placements.ts';
 
 const { send, readRecord, observe } = vi.hoisted(() => ({ send: vi.fn(), readRecord: vi.fn(), observe: vi.fn() }));
 vi.mock('../../../../lambdas/aws/web.ts', () => ({
@@ -12,7 +12,7 @@ vi.mock('../../../../lambdas/aws/web.ts', () => ({
 vi.mock('../../../../lambdas/engine/placement-history.ts', () => ({ readCurrentPlacement: readRecord }));
 vi.mock('../../../../lambdas/plan/observe-placement.ts', () => ({ observePlacement: observe }));
 
-const deps = { config: { applications: { shop: shop() } } } as unknown as Dependencies;
+const deps = { config: { applications: { shop: getShop() } } } as unknown as Dependencies;
 
 test.each([
   { region: STANDBY, writeStatus: 200, isWatched: true, isServing: true },
@@ -22,7 +22,7 @@ test.each([
 ])(
   'an application counts as moved only when a test write succeeds in its standby: %j',
   async ({ region, writeStatus, isWatched, isServing }) => {
-    const placement = placementOf({ dns: [region], writer: region });
+    const placement = buildPlacement({ dns: [region], writer: region });
     readRecord.mockResolvedValue(isWatched ? { placement } : undefined);
     observe.mockResolvedValue(isWatched ? undefined : placement);
     send.mockImplementation(async (method) => ({ status: method === 'POST' ? writeStatus : 200 }));

@@ -4,10 +4,10 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import { observeTopology } from '../../../../lambdas/plan/observe.ts';
 import { planRepeatedRound } from '../../../../lambdas/steps/plan-again.ts';
 import { preflight } from '../../../../lambdas/steps/preflight/step.ts';
-import { planned } from '../../../core/fixture.ts';
+import { buildPlanAndFacts } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
-import { connect, net } from '../../web.ts';
-import { looking } from '../observe-context.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 vi.mock('../../../../lambdas/base/client-options.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
@@ -15,13 +15,13 @@ vi.mock('../../../../lambdas/base/client-options.ts', async (importOriginal) => 
 }));
 
 beforeEach(() => {
-  net.resolve = () => ['192.0.2.1'];
-  connect();
+  fakeNetwork.resolve = () => ['192.0.2.1'];
+  stubNetwork();
   fakeAws();
 });
 afterEach(() => void vi.restoreAllMocks());
 
-const createContext = () => looking('preflight', 45, { from: planned('lost') }).context;
+const createContext = () => buildObserveContext('preflight', 45, { from: buildPlanAndFacts('lost') }).context;
 
 test('without credentials, preflight of an automatic failover waits', async () => {
   const byPeople = createContext();

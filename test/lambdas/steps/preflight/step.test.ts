@@ -2,18 +2,18 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { HealthObserver } from '../../../../lambdas/plan/health-observer.ts';
 import { preflight } from '../../../../lambdas/steps/preflight/step.ts';
-import { members, planned, STANDBY_CLUSTER, shop, timed } from '../../../core/fixture.ts';
-import { type Answer, fakeAws, silence } from '../../aws.ts';
+import { buildPlanAndFacts, eventAt, getShop, listMembers, STANDBY_CLUSTER } from '../../../core/fixture.ts';
+import { type FakeAwsAnswer, fakeAws, timeoutError } from '../../aws.ts';
 import { played } from '../../played.ts';
-import { connect, net } from '../../web.ts';
-import { looking } from '../observe-context.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 const HOME_IP = '192.0.2.1';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  net.resolve = () => [HOME_IP];
-  connect();
+  fakeNetwork.resolve = () => [HOME_IP];
+  stubNetwork();
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -21,13 +21,13 @@ afterEach(() => {
 });
 
 describe('preflight, after the approval', () => {
-  const from = planned('lost');
-  const database = (writer: 'home' | 'standby', lag_ms = 200): Readonly<Record<string, Answer>> => ({
+  const from = buildPlanAndFacts('lost');
+  const database = (writer: 'home' | 'standby', lag_ms = 200): Readonly<Record<string, FakeAwsAnswer>> => ({
     DescribeGlobalClusters: {
       GlobalClusters: [
         {
           Status: 'available',
-          GlobalClusterMembers: members(writer).map(({ clusterArn, isWriter }) => ({
+          GlobalClusterMembers: listMembers(writer).map(({ clusterArn, isWriter }) => ({
             DBClusterArn: clusterArn,
             IsWriter: isWriter,
           })),
@@ -46,29 +46,29 @@ describe('preflight, after the approval', () => {
               },
             ],
           }
-        : silence(),
+        : timeoutError(),
     DescribeDBInstances: { DBInstances: [{ DBInstanceIdentifier: 'i', DBInstanceStatus: 'available' }] },
     GetMetricData: ({ EndTime }: { EndTime: Date }) => ({
       MetricDataResults: [{ Id: 'metric0', Values: [lag_ms], Timestamps: [new Date(EndTime.getTime() - 100_000)] }],
     }),
     DescribeServices: (_: never, { region }: { region: string }) =>
-      region === 'us-west-2' ? { services: [{ status: 'ACTIVE', desiredCount: 1, runningCount: 1 }] } : silence(),
+      region === 'us-west-2' ? { services: [{ status: 'ACTIVE', desiredCount: 1, runningCount: 1 }] } : timeoutError(),
     DescribeScalableTargets: {},
     DescribeTargetHealth: {},
     DescribeScheduledActions: {},
   });
   const go = async (
-    answers: Readonly<Record<string, Answer>>,
-    options: Parameters<typeof looking>[2] = {},
+    answers: Readonly<Record<string, FakeAwsAnswer>>,
+    options: Parameters<typeof buildObserveContext>[2] = {},
     seconds = 70,
   ) => {
     const calls = fakeAws(answers);
-    const { context } = looking('preflight', seconds, { from, ...options });
+    const { context } = buildObserveContext('preflight', seconds, { from, ...options });
     const seen = await played(preflight.observe(context));
     return { calls, seen, decision: preflight.decide(seen, context) };
   };
   beforeEach(() => {
-    net.ask = () => 'silence';
+    fakeNetwork.ask = () => 'silence';
   });
   test('preflight passes when the home region is still unreachable', async () => {
     const { decision } = await go(database('home'));
@@ -83,11 +83,11 @@ describe('preflight, after the approval', () => {
     DescribeServices: { services: [{ status: 'ACTIVE', desiredCount: 6, runningCount: 6 }] },
   };
   test('preflight asks once more when home serves users again', async () => {
-    net.ask = () => ({ status: 200 });
+    fakeNetwork.ask = () => ({ status: 200 });
     expect((await go(database('home'), {}, 45)).decision).toMatchObject({ do: 'ask', isRenewal: true });
   });
   test('preflight asks for approval again when a home that answers raises the possible data loss', async () => {
-    net.ask = () => ({ status: 503 });
+    fakeNetwork.ask = () => ({ status: 503 });
     expect((await go(stoppableHome, {}, 45)).seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
     expect((await go(stoppableHome, {}, 70)).decision).toMatchObject({
       do: 'ask',
@@ -95,13 +95,16 @@ describe('preflight, after the approval', () => {
     });
   });
   test('preflight assumes that a silent home wrote data if the reconciler saw it recover', async () => {
-    const back = timed({ type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } }, 40);
+    const back = eventAt(
+      { type: 'home-observed', by: 'muster:reconciler', data: { verdict: 'healthy', says: '' } },
+      40,
+    );
     const { seen } = await go(database('home'), { events: [back] }, 45);
     expect(seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
   });
   test('preflight of a planned move reads the DNS records only once', async () => {
-    const { calls } = await go(database('home'), { from: planned('healthy') });
-    expect(net.sent.length).toBeGreaterThanOrEqual(20);
+    const { calls } = await go(database('home'), { from: buildPlanAndFacts('healthy') });
+    expect(fakeNetwork.sent.length).toBeGreaterThanOrEqual(20);
     expect(calls.filter(({ name }) => name === 'ListResourceRecordSets')).toHaveLength(1);
   });
   test('preflight requests approval of a new plan when the writer has already moved', async () => {
@@ -110,10 +113,10 @@ describe('preflight, after the approval', () => {
     expect(decision).toMatchObject({ do: 'ask', plan: { database: { method: 'adopt' } } });
   });
   test('with RDS unreachable, preflight passes only if the data loss stays within the approved limit', async () => {
-    const unseen = { ...database('home'), DescribeGlobalClusters: silence() };
+    const unseen = { ...database('home'), DescribeGlobalClusters: timeoutError() };
     expect((await go(unseen, {}, 70)).decision).toMatchObject({ do: 'done', data: { home: 'silent' } });
-    net.ask = () => ({ status: 503 });
-    const answering = { ...stoppableHome, DescribeGlobalClusters: silence() };
+    fakeNetwork.ask = () => ({ status: 503 });
+    const answering = { ...stoppableHome, DescribeGlobalClusters: timeoutError() };
     expect((await go(answering, {}, 45)).decision).toMatchObject({ do: 'done', data: { home: 'answered' } });
     const why = expect.stringMatching(/81 s.*60 s/);
     expect((await go(answering, {}, 70)).decision).toEqual({ do: 'wait', isUnobserved: true, why });
@@ -123,7 +126,7 @@ describe('preflight, after the approval', () => {
 test.each<[string, 'failing' | 'silent', Partial<ApplicationConfig>, boolean]>([
   ['home fails', 'failing', {}, true],
   ['home is silent', 'silent', {}, false],
-  ['the key is false', 'failing', { verify: { ...shop().verify, needsWriter: false } }, false],
+  ['the key is false', 'failing', { verify: { ...getShop().verify, needsWriter: false } }, false],
   ['there is no database', 'failing', { database: { kind: 'none' } }, false],
 ])('a failback suggests verify.needsWriter only if that can help: %s', async (_, result, change, isSuggested) => {
   vi.spyOn(HealthObserver.prototype, 'probeHome').mockResolvedValue({
@@ -132,7 +135,7 @@ test.each<[string, 'failing' | 'silent', Partial<ApplicationConfig>, boolean]>([
     result,
     detail: 'no page',
   });
-  const base = looking('preflight', 200).context;
+  const base = buildObserveContext('preflight', 200).context;
   const context: typeof base = {
     ...base,
     configuredApp: { ...base.app, ...change },

@@ -3,11 +3,11 @@ import type { Observed } from '../../../../core/base/observed.ts';
 import { orientAppForMove } from '../../../../core/plan/direction.ts';
 import type { CacheObserved } from '../../../../lambdas/base/caches.ts';
 import { decideCachePromotion, promoteCaches } from '../../../../lambdas/steps/promote-caches/step.ts';
-import { planned, shop } from '../../../core/fixture.ts';
-import { changesOf, contextOf, remembered } from '../fixture.ts';
+import { buildPlanAndFacts, getShop } from '../../../core/fixture.ts';
+import { buildStepContext, listActingEvents, listChanges } from '../fixture.ts';
 
 const cache = { globalDatastore: 'ldgnf-sessions', home: 'sessions-use1', standby: 'sessions-usw2' };
-const at = (events = {}) => contextOf('promote-caches', 101, events);
+const at = (events = {}) => buildStepContext('promote-caches', 101, events);
 const seen = (primaryRegion: string | undefined, status = 'available') => [
   { cache, observed: { known: true, value: { status, primaryRegion } } satisfies Observed<CacheObserved> },
 ];
@@ -15,7 +15,7 @@ const seen = (primaryRegion: string | undefined, status = 'available') => [
 describe('promote-caches', () => {
   test('promotes the target region’s cache in any status except `modifying`', () => {
     for (const status of ['available', 'primary-only', 'something new']) {
-      const [change, ...more] = changesOf(decideCachePromotion(seen('us-east-1', status), at()));
+      const [change, ...more] = listChanges(decideCachePromotion(seen('us-east-1', status), at()));
       expect(more).toEqual([]);
       expect(change).toMatchObject({ action: cache, change: { region: 'us-west-2', after: { primary: 'us-west-2' } } });
     }
@@ -25,7 +25,7 @@ describe('promote-caches', () => {
 
   test('a primary cache gives `done` if Muster promoted it, otherwise `adopted`', () => {
     expect(decideCachePromotion(seen('us-west-2'), at())).toMatchObject({ do: 'done', outcome: 'adopted' });
-    const acted = remembered('promote-caches', decideCachePromotion(seen('us-east-1'), at()), 100);
+    const acted = listActingEvents('promote-caches', decideCachePromotion(seen('us-east-1'), at()), 100);
     expect(decideCachePromotion(seen('us-west-2'), at({ events: acted }))).toMatchObject({
       do: 'done',
       outcome: 'done',
@@ -35,8 +35,8 @@ describe('promote-caches', () => {
   test('without a database, promoting the cache is the point of no return', () => {
     const { operation, state } = at();
     const plan = { ...operation.plan, database: { method: 'none' } } as const;
-    expect(changesOf(decideCachePromotion(seen('us-east-1'), at()))[0]?.closesAbort).toBeUndefined();
-    const [change] = changesOf(decideCachePromotion(seen('us-east-1'), { operation: { ...operation, plan }, state }));
+    expect(listChanges(decideCachePromotion(seen('us-east-1'), at()))[0]?.closesAbort).toBeUndefined();
+    const [change] = listChanges(decideCachePromotion(seen('us-east-1'), { operation: { ...operation, plan }, state }));
     expect(change?.closesAbort).toBe(true);
   });
 
@@ -54,7 +54,7 @@ describe('promote-caches', () => {
     });
     const own = { ...cache, globalDatastore: 'ldgnf-own' };
     const both = [...needed, ...seen('us-east-1').map((one) => ({ ...one, cache: own }))];
-    expect(changesOf(decideCachePromotion(both, at())).map(({ action }) => action)).toEqual([own]);
+    expect(listChanges(decideCachePromotion(both, at())).map(({ action }) => action)).toEqual([own]);
   });
 
   test('retries a refused cache promotion only when ElastiCache is busy', () => {
@@ -65,12 +65,12 @@ describe('promote-caches', () => {
   });
 
   test('a failback targets the home region’s cache when one is configured', () => {
-    const app = { ...shop(), caches: [cache] };
+    const app = { ...getShop(), caches: [cache] };
     expect(orientAppForMove(app, { from: app.standby }).caches).toEqual([
       { ...cache, home: cache.standby, standby: cache.home },
     ]);
-    const { plan } = planned();
+    const { plan } = buildPlanAndFacts();
     expect(promoteCaches.definition.describe(plan, app)).toMatchObject({ applies: true, isIrreversible: false });
-    expect(promoteCaches.definition.describe(plan, shop())).toMatchObject({ applies: false });
+    expect(promoteCaches.definition.describe(plan, getShop())).toMatchObject({ applies: false });
   });
 });

@@ -13,14 +13,23 @@ import { decidePromotion, promoteDatabase } from '../../../../lambdas/steps/prom
 import { withdrawObsoleteQuestion } from '../../../../lambdas/steps/promote-database/withdrawal.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
 import { ask, decide } from '../../../core/engine/rounds-fixture.ts';
-import { database, fold, HOME, HOME_CLUSTER, later, opening, timed, vote } from '../../../core/fixture.ts';
-import { no } from '../../aws.ts';
-import { actsIn, ended } from '../fixture.ts';
-import { accepted, before, healthy, lost, moved } from '../promotion.ts';
+import {
+  castVote,
+  eventAt,
+  foldEvents,
+  HOME,
+  HOME_CLUSTER,
+  listRequestEvents,
+  observedDatabase,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { clientError } from '../../aws.ts';
+import { listDecidedActs, stepDone } from '../fixture.ts';
+import { callAcceptedAt, FORCED_PROMOTE, PLANNED_PROMOTE, WRITER_AT_HOME, WRITER_IN_STANDBY } from '../promotion.ts';
 import {
   asked,
-  called,
-  createContext,
+  buildPromotionContext,
+  databaseCalledAt,
   decided,
   type History,
   homeAnswered,
@@ -30,15 +39,15 @@ import {
 } from '../promotion-events.ts';
 
 const changePlan = (change: object): Planned['plan'] => ({
-  ...lost.plan,
-  database: { ...lost.plan.database, ...change },
+  ...FORCED_PROMOTE.plan,
+  database: { ...FORCED_PROMOTE.plan.database, ...change },
 });
 
-const ACTION = { plan: lost.plan.database as DatabasePlan };
+const ACTION = { plan: FORCED_PROMOTE.plan.database as DatabasePlan };
 const DETACH_PLAN = changePlan({ method: 'detach' });
 const OFFER = asked(DETACH_PLAN, 280);
-const FENCED = ended('fence', 95, 'done', { fence: 'unreachable' });
-const ERROR = timed(
+const FENCED = stepDone('fence', 95, 'done', { fence: 'unreachable' });
+const ERROR = eventAt(
   {
     type: 'step-looked',
     by: 'muster',
@@ -46,13 +55,18 @@ const ERROR = timed(
   },
   130,
 );
-const FAILING = [FENCED, called(FAILOVER, 100), ERROR];
+const FAILING = [FENCED, databaseCalledAt(FAILOVER, 100), ERROR];
 const SERVED = {
-  users: [{ at: later(300), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME }],
+  users: [{ at: timeAt(300), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME }],
 } as const;
 
-function createMoment(at_s: number, events: History, change: Partial<Operation> = {}, from = lost): StepContext {
-  const context = createContext(from, events, at_s);
+function createMoment(
+  at_s: number,
+  events: History,
+  change: Partial<Operation> = {},
+  from = FORCED_PROMOTE,
+): StepContext {
+  const context = buildPromotionContext(from, events, at_s);
   return { ...context, operation: { ...context.operation, ...change } };
 }
 
@@ -66,13 +80,20 @@ test('the database that people give up is tagged as stale before the step ends',
   });
   const act = { kind: 'mark-stale', database: HOME_CLUSTER } as const;
 
-  expect(actsIn(decidePromotion(moved, createMoment(130, [called(act, 100)], { plan })))).toEqual([act]);
-  expect(decidePromotion(moved, createMoment(130, [called(act, 100), accepted(act, 101)], { plan })).do).toBe('done');
+  expect(
+    listDecidedActs(decidePromotion(WRITER_IN_STANDBY, createMoment(130, [databaseCalledAt(act, 100)], { plan }))),
+  ).toEqual([act]);
+  expect(
+    decidePromotion(
+      WRITER_IN_STANDBY,
+      createMoment(130, [databaseCalledAt(act, 100), callAcceptedAt(act, 101)], { plan }),
+    ).do,
+  ).toBe('done');
 });
 
-const ARMED = fold(
-  [...opening(lost.plan, lost.facts), decide(1, 'approved', 70)],
-  [vote(MUSTER_IDENTITY, 'armed', 70, lost.plan)],
+const ARMED = foldEvents(
+  [...listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts), decide(1, 'approved', 70)],
+  [castVote(MUSTER_IDENTITY, 'armed', 70, FORCED_PROMOTE.plan)],
 );
 
 test.each([
@@ -89,56 +110,56 @@ test.each([
 });
 
 test.each<[string, DatabasePlan['method'], History, boolean]>([
-  ['a detach follows Muster’s own failover', 'detach', [called(FAILOVER, 100)], true],
+  ['a detach follows Muster’s own failover', 'detach', [databaseCalledAt(FAILOVER, 100)], true],
   ['no detach follows a failover by hand', 'detach', [], false],
   [
     'an accepted detach is not repeated',
     'detach',
-    [called(FAILOVER, 100), called(DETACH, 800), accepted(DETACH, 801)],
+    [databaseCalledAt(FAILOVER, 100), databaseCalledAt(DETACH, 800), callAcceptedAt(DETACH, 801)],
     false,
   ],
-  ['no switchover follows', 'switchover', [called(FAILOVER, 100)], false],
-  ['no second failover follows', 'failover', [called(SWITCHOVER, 100)], false],
+  ['no switchover follows', 'switchover', [databaseCalledAt(FAILOVER, 100)], false],
+  ['no second failover follows', 'failover', [databaseCalledAt(SWITCHOVER, 100)], false],
 ])('while RDS shows a failover, %s', (_, method, events, isCalled) => {
   const context = createMoment(900, events);
   const plan = { ...ACTION.plan, method };
-  expect(shouldOverrideStuckMove(plan, database({ status: 'failing-over' }), context.state?.acts[1], context)).toBe(
-    isCalled,
-  );
+  expect(
+    shouldOverrideStuckMove(plan, observedDatabase({ status: 'failing-over' }), context.state?.acts[1], context),
+  ).toBe(isCalled);
 });
 
 describe('a try without an answer keeps Abort closed', () => {
   test('for two minutes after its fallback was approved', () => {
     const events = [...FAILING, OFFER, decided('approved', 300)];
-    expect([419, 420].map((at_s) => decidePromotion(before, createMoment(at_s, events)).do)).toEqual([
+    expect([419, 420].map((at_s) => decidePromotion(WRITER_AT_HOME, createMoment(at_s, events)).do)).toEqual([
       'change',
       'cancelled',
     ]);
   });
 
   test('even if AWS refuses a later try while people vote', () => {
-    const failure = toCallFailure(no('InvalidGlobalClusterStateFault'));
+    const failure = toCallFailure(clientError('InvalidGlobalClusterStateFault'));
     const handle = (events: History) => handlePromotionRefusal(ACTION, failure, createMoment(300, [...events, OFFER]));
 
     expect(handle(FAILING)).not.toHaveProperty('allowsAbortUntilRetry');
-    expect(handle([called(FAILOVER, 100), refused(FAILOVER, 101)])).toHaveProperty('allowsAbortUntilRetry');
+    expect(handle([databaseCalledAt(FAILOVER, 100), refused(FAILOVER, 101)])).toHaveProperty('allowsAbortUntilRetry');
   });
 
   test('until this abort has had its own wait, whatever an earlier one had', () => {
-    const pendingAbort = { identity: 'bo', slackUser: 'U0BO', reason: undefined, at: later(600), clickId: 'c' };
-    const context = createMoment(601, [...FAILING, noted({ kind: 'abort-pending', since: later(290) }, 291)], {
+    const pendingAbort = { identity: 'bo', slackUser: 'U0BO', reason: undefined, at: timeAt(600), clickId: 'c' };
+    const context = createMoment(601, [...FAILING, noted({ kind: 'abort-pending', since: timeAt(290) }, 291)], {
       pendingAbort,
     });
 
-    expect(decidePromotion(before, context).do).toBe('wait');
-    expect(listPendingAbortEvents(context)).toMatchObject([{ data: { note: { since: later(600) } } }]);
+    expect(decidePromotion(WRITER_AT_HOME, context).do).toBe('wait');
+    expect(listPendingAbortEvents(context)).toMatchObject([{ data: { note: { since: timeAt(600) } } }]);
   });
 });
 
 describe('the offer of a fallback for a failing call', () => {
   test.each<[string, History, string | undefined]>([
     ['comes while home is lost', [], 'ask'],
-    ['does not come once AWS has accepted a try', [accepted(FAILOVER, 390)], undefined],
+    ['does not come once AWS has accepted a try', [callAcceptedAt(FAILOVER, 390)], undefined],
     [
       'does not come right after a renewed approval',
       [ask(2, 280, { isRenewal: true }), decided('approved', 300)],
@@ -151,18 +172,22 @@ describe('the offer of a fallback for a failing call', () => {
   });
 
   test('it is withdrawn if an abort can help', () => {
-    const events = [called(SWITCHOVER, 100), ERROR, asked(lost.plan, 280)];
+    const events = [databaseCalledAt(SWITCHOVER, 100), ERROR, asked(FORCED_PROMOTE.plan, 280)];
     const stoppedByMuster = { users: [{ ...SERVED.users[0], canWrite: 'none' }] } as const;
 
-    expect(withdrawObsoleteQuestion(before, createMoment(310, [...FAILING, OFFER]))).toBeUndefined();
-    expect(withdrawObsoleteQuestion(before, createMoment(310, events, stoppedByMuster, healthy))).toMatchObject({
+    expect(withdrawObsoleteQuestion(WRITER_AT_HOME, createMoment(310, [...FAILING, OFFER]))).toBeUndefined();
+    expect(
+      withdrawObsoleteQuestion(WRITER_AT_HOME, createMoment(310, events, stoppedByMuster, PLANNED_PROMOTE)),
+    ).toMatchObject({
       closesRound: 2,
     });
   });
 
   test('even the last one is withdrawn once users stay served', () => {
     const events = [...FAILING, OFFER, decided('declined', 285), ask(3, 290, { plan: DETACH_PLAN }), homeAnswered(300)];
-    expect(withdrawObsoleteQuestion(before, createMoment(450, events, SERVED))).toMatchObject({ closesRound: 3 });
+    expect(withdrawObsoleteQuestion(WRITER_AT_HOME, createMoment(450, events, SERVED))).toMatchObject({
+      closesRound: 3,
+    });
   });
 
   test('the tries go on during an offer, but not during a renewal', () => {
@@ -175,7 +200,7 @@ describe('the offer of a fallback for a failing call', () => {
 });
 
 test('nothing delays the end of the approval once users stay served', () => {
-  const observation = { database: before, homeFence: undefined, blocker: { why: 'a backup runs' } };
+  const observation = { database: WRITER_AT_HOME, homeFence: undefined, blocker: { why: 'a backup runs' } };
   expect(promoteDatabase.decide(observation, createMoment(450, [...FAILING, homeAnswered(300)], SERVED))).toMatchObject(
     {
       changes: [{ whyUnapproved: expect.any(String) }],

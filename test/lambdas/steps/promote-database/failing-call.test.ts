@@ -8,26 +8,44 @@ import { shouldYieldLock } from '../../../../lambdas/operations/operation-lock.t
 import { handlePromotionRefusal } from '../../../../lambdas/steps/promote-database/refused.ts';
 import { decidePromotion } from '../../../../lambdas/steps/promote-database/step.ts';
 import { FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
-import { database, HOME, later, timed } from '../../../core/fixture.ts';
-import { no } from '../../aws.ts';
-import { actsIn, ended } from '../fixture.ts';
-import { accepted, before, healthy, lost, observed, resumed } from '../promotion.ts';
-import { asked, called, createContext, decided, type History, homeAnswered, noted } from '../promotion-events.ts';
+import { eventAt, HOME, observedDatabase, timeAt } from '../../../core/fixture.ts';
+import { clientError } from '../../aws.ts';
+import { listDecidedActs, stepDone } from '../fixture.ts';
+import {
+  callAcceptedAt,
+  databaseObservedAt,
+  FORCED_PROMOTE,
+  PLANNED_PROMOTE,
+  resumed,
+  WRITER_AT_HOME,
+} from '../promotion.ts';
+import {
+  asked,
+  buildPromotionContext,
+  databaseCalledAt,
+  decided,
+  type History,
+  homeAnswered,
+  noted,
+} from '../promotion-events.ts';
 
 const [step, by] = ['promote-database', 'step:promote-database'] as const;
 const reported = (says: string, seconds: number, more = {}) =>
-  timed({ type: 'step-looked', by, data: { step, says, ...more } }, seconds);
+  eventAt({ type: 'step-looked', by, data: { step, says, ...more } }, seconds);
 const ERROR = reported('the last try failed: InternalFailure', 130, { isChangeFailing: true });
-const FENCED = ended('fence', 95, 'done', { fence: 'unreachable' });
-const FAILING = [FENCED, called(FAILOVER, 100), ERROR];
+const FENCED = stepDone('fence', 95, 'done', { fence: 'unreachable' });
+const FAILING = [FENCED, databaseCalledAt(FAILOVER, 100), ERROR];
 const STALLED = [
   ...FAILING,
-  timed({ type: 'step-paused', by, data: { step, why: '', deadline: later(9000), nonce: 'n', isStalled: true } }, 280),
+  eventAt(
+    { type: 'step-paused', by, data: { step, why: '', deadline: timeAt(9000), nonce: 'n', isStalled: true } },
+    280,
+  ),
 ];
 
 function at(seconds: number, events: History, more: Partial<Operation> = {}) {
-  const context = createContext(lost, events, seconds);
-  const noReturn = { how: 'called', act: FAILOVER, at: later(100) } as const;
+  const context = buildPromotionContext(FORCED_PROMOTE, events, seconds);
+  const noReturn = { how: 'called', act: FAILOVER, at: timeAt(100) } as const;
   return { ...context, operation: { ...context.operation, noReturn, standingNoReturns: [noReturn], ...more } };
 }
 
@@ -37,20 +55,22 @@ test.each<[string, History, number]>([
   ['no later if the step has waited between two tries', [...FAILING, reported('no data point', 270)], 280],
   ['two minutes after Retry', [...STALLED, resumed(300)], 420],
 ])('people are asked about a failing call %s', (_, events, due_s) => {
-  expect([due_s - 1, due_s].map((seconds) => decidePromotion(before, at(seconds, events)).do)).toEqual([
+  expect([due_s - 1, due_s].map((seconds) => decidePromotion(WRITER_AT_HOME, at(seconds, events)).do)).toEqual([
     'change',
     'ask',
   ]);
 });
 
 test('time alone proves no failure', () => {
-  expect(actsIn(decidePromotion(before, at(400, [FENCED, called(FAILOVER, 100)])))).toEqual([FAILOVER]);
+  expect(listDecidedActs(decidePromotion(WRITER_AT_HOME, at(400, [FENCED, databaseCalledAt(FAILOVER, 100)])))).toEqual([
+    FAILOVER,
+  ]);
 });
 
 test('served users hold the tries at once, and end the approval only if they stay served', () => {
-  const users = { at: later(300), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+  const users = { at: timeAt(300), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
   const decide = (seconds: number) =>
-    decidePromotion(before, at(seconds, [...STALLED, homeAnswered(300)], { users: [users] }));
+    decidePromotion(WRITER_AT_HOME, at(seconds, [...STALLED, homeAnswered(300)], { users: [users] }));
 
   expect(decide(449)).toMatchObject({ changes: [{ whyHeld: `${HOME} serves users` }] });
   expect(decide(450)).toMatchObject({
@@ -59,22 +79,22 @@ test('served users hold the tries at once, and end the approval only if they sta
 });
 
 test('a pending abort withdraws the call 30 s after the step has stopped trying', () => {
-  const pendingAbort = { identity: 'bo', slackUser: 'U0BO', reason: undefined, at: later(290), clickId: 'c' };
+  const pendingAbort = { identity: 'bo', slackUser: 'U0BO', reason: undefined, at: timeAt(290), clickId: 'c' };
   const stopped = [...STALLED, noted({ kind: 'abort-pending', since: pendingAbort.at }, 400)];
   const decide = (seconds: number, events: History) =>
-    decidePromotion(before, at(seconds, events, { pendingAbort })).do;
+    decidePromotion(WRITER_AT_HOME, at(seconds, events, { pendingAbort })).do;
 
   expect([decide(400, STALLED), decide(429, stopped), decide(430, stopped)]).toEqual(['wait', 'wait', 'cancelled']);
-  expect(decide(430, [...stopped, accepted(FAILOVER, 401)])).toBe('wait');
+  expect(decide(430, [...stopped, callAcceptedAt(FAILOVER, 401)])).toBe('wait');
 });
 
 test.each<[string, History, boolean]>([
   ['before the stall', FAILING, false],
   ['in the stall', STALLED, true],
   ['after Retry', [...STALLED, resumed(290)], true],
-  ['once AWS has accepted a try', [...STALLED, accepted(FAILOVER, 290)], false],
-  ['once RDS shows a move', [...STALLED, observed(HOME, 'moving', 290)], false],
-  ['while people vote', [...STALLED, asked(lost.plan, 290)], false],
+  ['once AWS has accepted a try', [...STALLED, callAcceptedAt(FAILOVER, 290)], false],
+  ['once RDS shows a move', [...STALLED, databaseObservedAt(HOME, 'moving', 290)], false],
+  ['while people vote', [...STALLED, asked(FORCED_PROMOTE.plan, 290)], false],
 ])('whether Abort is open %s', (_, events, isOpen) => {
   expect(isAbortOpen(at(300, events).operation)).toBe(isOpen);
 });
@@ -84,32 +104,34 @@ test('no failback replaces a promote that still tries its call', () => {
 });
 
 test('the first refusal after minutes of errors opens no abort, because a try may have begun the move', () => {
-  const failure = toCallFailure(no('InvalidGlobalClusterStateFault'));
-  expect(handlePromotionRefusal({ plan: lost.plan.database as DatabasePlan }, failure, at(900, STALLED))).toEqual({
+  const failure = toCallFailure(clientError('InvalidGlobalClusterStateFault'));
+  expect(
+    handlePromotionRefusal({ plan: FORCED_PROMOTE.plan.database as DatabasePlan }, failure, at(900, STALLED)),
+  ).toEqual({
     do: 'retry',
     note: expect.objectContaining({ kind: 'move-refused' }),
   });
 });
 
-const switching = known(database({ status: 'switching-over', failover: { status: 'switching-over' } }));
+const switching = known(observedDatabase({ status: 'switching-over', failover: { status: 'switching-over' } }));
 
 test.each<[string, History, string]>([
-  ['while Muster still tries', [called(SWITCHOVER, 100), ERROR], 'ask'],
+  ['while Muster still tries', [databaseCalledAt(SWITCHOVER, 100), ERROR], 'ask'],
   ['after Muster gave it up', [ERROR, noted({ kind: 'call-given-up' }, 300)], 'ask'],
   [
     'after the failover was approved',
-    [called(SWITCHOVER, 100), ERROR, asked(lost.plan, 280), decided('approved', 300)],
+    [databaseCalledAt(SWITCHOVER, 100), ERROR, asked(FORCED_PROMOTE.plan, 280), decided('approved', 300)],
     'change',
   ],
   [
     'after both',
-    [ERROR, asked(lost.plan, 280), decided('approved', 300), noted({ kind: 'call-given-up' }, 420)],
+    [ERROR, asked(FORCED_PROMOTE.plan, 280), decided('approved', 300), noted({ kind: 'call-given-up' }, 420)],
     'change',
   ],
 ])('a switchover that begins late, %s, gets its full time', (_, events, next) => {
   const decide = (seconds: number, seen: History) =>
-    decidePromotion(switching, createContext(healthy, [FENCED, ...events, ...seen], seconds)).do;
-  const shown = [observed(HOME, 'moving', 1000)];
+    decidePromotion(switching, buildPromotionContext(PLANNED_PROMOTE, [FENCED, ...events, ...seen], seconds)).do;
+  const shown = [databaseObservedAt(HOME, 'moving', 1000)];
 
   expect([decide(1000, []), decide(1599, shown), decide(1600, shown)]).toEqual(['wait', 'wait', next]);
 });

@@ -6,47 +6,47 @@ import {
   decideFallbackFence,
   observeFallbackFence,
 } from '../../../../lambdas/steps/promote-database/fallback-fence.ts';
-import { FAILOVER, SWITCHOVER, setCapacity } from '../../../core/acts.ts';
-import { HOME, planned, service, shop, timed } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf } from '../../aws.ts';
-import type { Timed } from '../../reconciler/found.ts';
-import { fenceStep, lifted, lost } from '../../reconciler/operations.ts';
-import { acted, contextOf, forcedLater, silent } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { capacityAct, FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
+import { buildPlanAndFacts, eventAt, getShop, HOME, observedService } from '../../../core/fixture.ts';
+import { fakeAws, listInputs } from '../../aws.ts';
+import { FORCED_PROMOTE, fenceLiftedAt, fenceStepDone } from '../../reconciler/operations.ts';
+import type { TimedEvent } from '../../reconciler/set-up-reconciler.ts';
+import { buildStepContext, forcedLater, silent, stepActing } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const step = 'promote-database';
-const app = shop();
-const healthy = planned('healthy');
-const fenced = fenceStep('fenced', 70);
+const app = getShop();
+const healthy = buildPlanAndFacts('healthy');
+const fenced = fenceStepDone('fenced', 70);
 const forced = forcedLater(200);
-const called = (act: Act, seconds: number) => acted(step, act, seconds, undefined, true);
+const called = (act: Act, seconds: number) => stepActing(step, act, seconds, undefined, true);
 const accepted = (act: Act, seconds: number) => [
   called(act, seconds),
-  timed({ type: 'step-accepted', by: `step:${step}`, data: { step, act } }, seconds + 1),
+  eventAt({ type: 'step-accepted', by: `step:${step}`, data: { step, act } }, seconds + 1),
 ];
 
-test.each<[string, typeof lost, readonly Timed[], boolean]>([
+test.each<[string, typeof FORCED_PROMOTE, readonly TimedEvent[], boolean]>([
   ['a planned move', healthy, [], false],
-  ['a move that was forced from its start', lost, [], false],
+  ['a move that was forced from its start', FORCED_PROMOTE, [], false],
   ['a move that was forced later', healthy, forced, true],
-  ['a home that was set back', lost, [lifted(200)], true],
+  ['a home that was set back', FORCED_PROMOTE, [fenceLiftedAt(200)], true],
   ['a switchover that AWS accepted', healthy, [...accepted(SWITCHOVER, 100), ...forced], true],
   ['a failover without an answer', healthy, [...forced, called(FAILOVER, 205)], true],
   ['a failover that AWS accepted', healthy, [called(SWITCHOVER, 100), ...forced, ...accepted(FAILOVER, 205)], false],
 ])('checks home again before a failover only if it may still serve users: %s', async (_, from, events, isChecked) => {
-  const { context } = looking(step, 210, { app, from, events: [fenced, ...events] });
+  const { context } = buildObserveContext(step, 210, { app, from, events: [fenced, ...events] });
   const calls = fakeAws();
   expect((await observeFallbackFence(context))?.services.length).toBe(isChecked ? 2 : undefined);
   expect([...new Set(calls.map(({ region }) => region))]).toEqual(isChecked ? [HOME] : []);
 });
 
 test('stops a service in the home region before a fallback failover', async () => {
-  const { context } = looking(step, 210, { app, from: healthy, events: [fenced, ...forced] });
+  const { context } = buildObserveContext(step, 210, { app, from: healthy, events: [fenced, ...forced] });
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {}, DescribeScalableTargets: {} });
   await applyFallbackFence({ part: 'services', service: 'web', capacity: { min: 0, desired: 0, max: 24 } }, context);
-  expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ service: 'web', desiredCount: 0 }]);
+  expect(listInputs(calls, 'UpdateService')).toMatchObject([{ service: 'web', desiredCount: 0 }]);
   expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME]));
 });
 
@@ -55,8 +55,8 @@ describe('decideFallbackFence', () => {
     listeners: [],
     workers: [],
     services: [
-      { ok: true, value: service({ region: HOME, min: 0, max: 24, desired, running }) },
-      { ok: true, value: service({ name: 'orders', region: HOME, min: 0, desired: 0, running: 0 }) },
+      { ok: true, value: observedService({ region: HOME, min: 0, max: 24, desired, running }) },
+      { ok: true, value: observedService({ name: 'orders', region: HOME, min: 0, desired: 0, running: 0 }) },
     ],
   });
   const [serving, draining, stopped] = [homeWith(6, 6), homeWith(0, 6), homeWith(0, 0)];
@@ -65,10 +65,10 @@ describe('decideFallbackFence', () => {
     listeners: [{ ok: true, value: { arn: 'a', isBlocking: true, blocker: undefined } }],
   } as const;
   const unreachable = { ...stopped, services: stopped.services.map(() => ({ ok: false, failure: silent }) as const) };
-  const STOP_WEB = setCapacity('ecs web', HOME, [0, 0, 24]);
-  const stop = (seconds: number) => acted(step, STOP_WEB, seconds);
-  const instance = acted(step, { kind: 'create-instance', instance: 'shop-1', cluster: 'shop' }, 201);
-  const retry = timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, 300);
+  const STOP_WEB = capacityAct('ecs web', HOME, [0, 0, 24]);
+  const stop = (seconds: number) => stepActing(step, STOP_WEB, seconds);
+  const instance = stepActing(step, { kind: 'create-instance', instance: 'shop-1', cluster: 'shop' }, 201);
+  const retry = eventAt({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, 300);
   const stall = {
     step,
     why: '',
@@ -78,15 +78,18 @@ describe('decideFallbackFence', () => {
     refusedCall: 'RDS DescribeDBClusters',
   } as const;
   const readStall = [
-    timed({ type: 'step-paused', by: `step:${step}`, data: stall }, 400),
-    timed({ type: 'step-looked', by: `step:${step}`, data: { step, says: '' } }, 899),
+    eventAt({ type: 'step-paused', by: `step:${step}`, data: stall }, 400),
+    eventAt({ type: 'step-looked', by: `step:${step}`, data: { step, says: '' } }, 899),
   ];
-  const restored = timed({ type: 'home-restored', by: 'muster:reconciler', data: { done: [], left: [] } }, 195);
+  const restored = eventAt({ type: 'home-restored', by: 'muster:reconciler', data: { done: [], left: [] } }, 195);
   /** People forced the move at second 200, when home was lost. That bounds the fence to 3 s. */
-  const decide = (home: FenceObservation, seconds: number, events: readonly Timed[] = []) =>
-    decideFallbackFence(home, contextOf(step, seconds, { app, from: healthy, events: [fenced, ...forced, ...events] }));
+  const decide = (home: FenceObservation, seconds: number, events: readonly TimedEvent[] = []) =>
+    decideFallbackFence(
+      home,
+      buildStepContext(step, seconds, { app, from: healthy, events: [fenced, ...forced, ...events] }),
+    );
 
-  test.each<[string, FenceObservation, number, readonly Timed[], 'call' | 'wait' | 'change']>([
+  test.each<[string, FenceObservation, number, readonly TimedEvent[], 'call' | 'wait' | 'change']>([
     ['follows at once if home is stopped', stopped, 200, [], 'call'],
     ['follows at once if home turns users away', closed, 200, [], 'call'],
     ['waits for an unreachable home within the time limit', unreachable, 202, [], 'wait'],
@@ -101,19 +104,19 @@ describe('decideFallbackFence', () => {
     ['needs a new stop after Retry', serving, 900, [stop(201), retry], 'change'],
     ['needs a new stop after a stall for a denied read', serving, 900, [stop(201), ...readStall], 'change'],
     ['waits again after Retry', unreachable, 302, [stop(201), retry], 'wait'],
-    ['waits while home is being restored', stopped, 249, [lifted(190)], 'wait'],
-    ['stops nothing while home is being restored', serving, 249, [lifted(190)], 'wait'],
-    ['waits at most a minute for home’s restore', serving, 250, [lifted(190)], 'change'],
-    ['does not wait once home was restored', serving, 201, [lifted(190), restored], 'change'],
+    ['waits while home is being restored', stopped, 249, [fenceLiftedAt(190)], 'wait'],
+    ['stops nothing while home is being restored', serving, 249, [fenceLiftedAt(190)], 'wait'],
+    ['waits at most a minute for home’s restore', serving, 250, [fenceLiftedAt(190)], 'change'],
+    ['does not wait once home was restored', serving, 201, [fenceLiftedAt(190), restored], 'change'],
   ])('a fallback failover %s', (_, home, seconds, events, expected) => {
     expect(decide(home, seconds, events).decisionBeforeCall?.do ?? 'call').toBe(expected);
   });
 
   test('a fallback failover waits 15 seconds for a reachable home region to drain', () => {
-    const from = { ...lost, facts: { ...lost.facts, verdict: healthy.facts.verdict } };
+    const from = { ...FORCED_PROMOTE, facts: { ...FORCED_PROMOTE.facts, verdict: healthy.facts.verdict } };
     const decideAt = (seconds: number) =>
-      decideFallbackFence(draining, contextOf(step, seconds, { app, from, events: [stop(100)] })).decisionBeforeCall
-        ?.do;
+      decideFallbackFence(draining, buildStepContext(step, seconds, { app, from, events: [stop(100)] }))
+        .decisionBeforeCall?.do;
     expect([114, 115].map(decideAt)).toEqual(['wait', undefined]);
   });
 
@@ -127,7 +130,7 @@ describe('decideFallbackFence', () => {
       why: expect.stringContaining(`${HOME} does not answer`),
       isUnobserved: true,
     });
-    expect(decide(stopped, 200, [lifted(190)]).decisionBeforeCall).toMatchObject({
+    expect(decide(stopped, 200, [fenceLiftedAt(190)]).decisionBeforeCall).toMatchObject({
       why: `${HOME} is still being set back`,
     });
     expect([stopped, draining, unreachable].map((home) => decide(home, 900).fence)).toEqual([

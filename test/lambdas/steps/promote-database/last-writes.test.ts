@@ -13,14 +13,14 @@ import {
 import { decidePromotion, promoteDatabase } from '../../../../lambdas/steps/promote-database/step.ts';
 import { DATABASE_NAME } from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { withReplica } from '../../../../sandbox/world/databases.ts';
-import { database, HOME, later, planned, STANDBY, timed } from '../../../core/fixture.ts';
-import { fakeAws, silence } from '../../aws.ts';
-import { actsIn, ended } from '../fixture.ts';
-import { accepted, healthy, observed } from '../promotion.ts';
+import { buildPlanAndFacts, eventAt, HOME, observedDatabase, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { fakeAws, timeoutError } from '../../aws.ts';
+import { listDecidedActs, stepDone } from '../fixture.ts';
+import { callAcceptedAt, databaseObservedAt, PLANNED_PROMOTE } from '../promotion.ts';
 import {
   asked,
-  called,
-  createContext,
+  buildPromotionContext,
+  databaseCalledAt,
   decided,
   givenUp,
   type History,
@@ -46,7 +46,7 @@ const REPLICA: RdsInstance = {
 /** The replica has every write until this second. */
 const copiedUntil = (seconds: number, instance = REPLICA, applied_s = seconds) =>
   known<DatabaseObserved>({
-    ...database(),
+    ...observedDatabase(),
     globalCluster: 'shop-usw2',
     ...toMembership(APP as ReplicaApp, instance),
     standbyCluster: known(toClusterObserved(APP as ReplicaApp, instance)),
@@ -55,15 +55,15 @@ const copiedUntil = (seconds: number, instance = REPLICA, applied_s = seconds) =
       instance,
       homeInstance: undefined,
       lagPoints: [{ value: 0, age_s: 10 }],
-      replicatedUntil_ms: Date.parse(later(seconds)),
-      appliedUntil_ms: Date.parse(later(applied_s)),
+      replicatedUntil_ms: Date.parse(timeAt(seconds)),
+      appliedUntil_ms: Date.parse(timeAt(applied_s)),
     },
   });
-const PLANNED = planned('healthy', { app: APP, topology: { database: copiedUntil(-10) } });
+const PLANNED = buildPlanAndFacts('healthy', { app: APP, topology: { database: copiedUntil(-10) } });
 const PROMOTION = getMoveRules(PLANNED.plan).call?.act ?? expect.unreachable();
-const SCALED = ended('scale-out', 90);
-const FENCED = [SCALED, ended('fence', 110, 'done', { fence: 'fenced' })];
-const UNCONFIRMED = [SCALED, ended('fence', 110, 'unconfirmed', { fence: 'unknown' })];
+const SCALED = stepDone('scale-out', 90);
+const FENCED = [SCALED, stepDone('fence', 110, 'done', { fence: 'fenced' })];
+const UNCONFIRMED = [SCALED, stepDone('fence', 110, 'unconfirmed', { fence: 'unknown' })];
 const BROKEN = [...FENCED, noted({ kind: 'fence-broken' }, 115)];
 const FALLBACK = { do: 'ask', plan: { forced: true, database: { method: 'detach' } } };
 
@@ -76,7 +76,7 @@ interface Moment {
 }
 function arrange({ events = FENCED, tasks = 'stopped', copied_s = 111, seconds = 130, blocker }: Moment) {
   const observation = { database: copiedUntil(copied_s), homeFence: undefined, oldRegionTasks: tasks, blocker };
-  return [observation, createContext(PLANNED, events, seconds, APP)] as const;
+  return [observation, buildPromotionContext(PLANNED, events, seconds, APP)] as const;
 }
 const decide = (moment: Moment) => promoteDatabase.decide(...arrange(moment));
 
@@ -87,7 +87,7 @@ describe('the old region’s tasks', () => {
       ListTasks: {},
       DescribeServices: ({ services: [name] }: { services: string[] }) => {
         const counts = name === 'web' ? web : orders;
-        if (counts === 'silent') return silence();
+        if (counts === 'silent') return timeoutError();
         return { services: [{ status: 'ACTIVE', desiredCount: counts[0], runningCount: counts[1] }] };
       },
       DescribeScalableTargets: {},
@@ -101,21 +101,23 @@ describe('the old region’s tasks', () => {
     [[0, 0], 'silent', 'unseen'],
   ])('old-region services with desired and running counts %j and %j count as `%s`', async (web, orders, expected) => {
     const calls = answer(web, orders);
-    expect(await observeOldRegionTasks(createContext(PLANNED, FENCED, 130, APP))).toBe(expected);
+    expect(await observeOldRegionTasks(buildPromotionContext(PLANNED, FENCED, 130, APP))).toBe(expected);
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME]));
   });
   test('also checks the target region’s tasks when the database’s DNS name is switched', async () => {
     const calls = answer([0, 0], [0, 0]);
-    await observeOldRegionTasks(createContext(PLANNED, FENCED, 130, { ...APP, switches: [DATABASE_NAME] }));
+    await observeOldRegionTasks(buildPromotionContext(PLANNED, FENCED, 130, { ...APP, switches: [DATABASE_NAME] }));
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME, STANDBY]));
   });
   test('checks the old region’s tasks between the fence and an accepted replica promotion', async () => {
     answer([0, 0], [0, 0]);
-    const tried = [...FENCED, called(PROMOTION, 120)];
-    const contexts = [[SCALED], tried, [...tried, accepted(PROMOTION, 121)]].map((events) =>
-      createContext(PLANNED, events, 130, APP),
+    const tried = [...FENCED, databaseCalledAt(PROMOTION, 120)];
+    const contexts = [[SCALED], tried, [...tried, callAcceptedAt(PROMOTION, 121)]].map((events) =>
+      buildPromotionContext(PLANNED, events, 130, APP),
     );
-    const states = await Promise.all([...contexts, createContext(healthy, FENCED, 130)].map(observeOldRegionTasks));
+    const states = await Promise.all(
+      [...contexts, buildPromotionContext(PLANNED_PROMOTE, FENCED, 130)].map(observeOldRegionTasks),
+    );
     expect(states).toEqual([undefined, 'stopped', undefined, undefined]);
   });
   test.each<[string, Moment, number]>([
@@ -147,12 +149,12 @@ describe('other clients of the old database', () => {
     const database = copied.known ? known({ ...copied.value, oldWriterConnections }) : copied;
     return promoteDatabase.decide(
       { database, homeFence: undefined, oldRegionTasks: 'stopped' },
-      createContext(PLANNED, events, seconds, APP),
+      buildPromotionContext(PLANNED, events, seconds, APP),
     );
   };
   const resumed = (choice: 'retry' | 'skip', events: History = FENCED) => [
     ...events,
-    timed({ type: 'step-resumed', by: 'bo', data: { step: 'promote-database', choice, by: 'bo' } }, 230),
+    eventAt({ type: 'step-resumed', by: 'bo', data: { step: 'promote-database', choice, by: 'bo' } }, 230),
   ];
   test.each<[string, Parameters<typeof decideOn>, string]>([
     ['starts when no client is connected after the fence', [{ 60: 40, 120: 0 }, 200, 111], 'change'],
@@ -191,11 +193,11 @@ describe('other clients of the old database', () => {
 });
 
 describe('the planned promotion of a replica', () => {
-  const data = { at: later(110), canWrite: 'none', regions: [], routedTo: [HOME], writer: HOME } as const;
-  const started = timed({ type: 'step-started', by: 'x', data: { step: 'promote-database', region: STANDBY } }, 100);
-  const outage = [SCALED, started, timed({ type: 'users-observed', by: 'muster:reconciler', data }, 110)];
-  const slowFence = [...outage, ended('fence', 500, 'done', { fence: 'fenced' })];
-  const refusal = [...slowFence, called(PROMOTION, 510), refused(PROMOTION, 511)];
+  const data = { at: timeAt(110), canWrite: 'none', regions: [], routedTo: [HOME], writer: HOME } as const;
+  const started = eventAt({ type: 'step-started', by: 'x', data: { step: 'promote-database', region: STANDBY } }, 100);
+  const outage = [SCALED, started, eventAt({ type: 'users-observed', by: 'muster:reconciler', data }, 110)];
+  const slowFence = [...outage, stepDone('fence', 500, 'done', { fence: 'fenced' })];
+  const refusal = [...slowFence, databaseCalledAt(PROMOTION, 510), refused(PROMOTION, 511)];
   const CALL = { do: 'change', changes: [{ act: PROMOTION, noReturn: true }] };
   const WAIT = { do: 'wait', every_s: 3 };
   test.each<[string, Moment, object]>([
@@ -218,7 +220,9 @@ describe('the planned promotion of a replica', () => {
   test('pauses when writes could be lost and the plan has no fallback', () => {
     const plan = { ...PLANNED.plan, database: { ...PLANNED.plan.database, fallback: null } } as typeof PLANNED.plan;
     const [observation] = arrange({ tasks: 'restarted' });
-    expect(promoteDatabase.decide(observation, createContext({ ...PLANNED, plan }, FENCED, 130, APP))).toMatchObject({
+    expect(
+      promoteDatabase.decide(observation, buildPromotionContext({ ...PLANNED, plan }, FENCED, 130, APP)),
+    ).toMatchObject({
       do: 'pause',
       why: expect.stringContaining('Abort keeps the application in us-east-1'),
     });
@@ -242,8 +246,11 @@ describe('the planned promotion of a replica', () => {
       ['a blocker is found', { blocker: { why: 'x' } }],
       ['the standby still scales out', { events: events.slice(1) }],
       ['home was set back', { events: [...events, lifted(126)] }],
-      ['it was tried before', { events: [...FENCED, called(PROMOTION, 120), refused(PROMOTION, 121), question] }],
-      ['AWS gave it up', { events: [...FENCED, called(PROMOTION, 120), givenUp(PROMOTION, 121), question] }],
+      [
+        'it was tried before',
+        { events: [...FENCED, databaseCalledAt(PROMOTION, 120), refused(PROMOTION, 121), question] },
+      ],
+      ['AWS gave it up', { events: [...FENCED, databaseCalledAt(PROMOTION, 120), givenUp(PROMOTION, 121), question] }],
       ['the question renews the approval', { events: [...FENCED, asked(forced, 125, { isRenewal: true })] }],
       ['the question is about a planned move', { events: [...FENCED, asked(PLANNED.plan, 125)] }],
     ])('the planned promotion keeps waiting if %s', (_, moment) => {
@@ -259,31 +266,38 @@ describe('the planned promotion of a replica', () => {
 
 test('removes the stale tag from an instance that is already the writer', () => {
   const plan = { ...PLANNED.plan, database: { ...PLANNED.plan.database, method: 'adopt' } } as typeof PLANNED.plan;
-  const context = createContext({ ...PLANNED, plan }, FENCED, 130, APP);
+  const context = buildPromotionContext({ ...PLANNED, plan }, FENCED, 130, APP);
   const decideOn = (instance: RdsInstance) =>
     promoteDatabase.decide({ database: copiedUntil(0, instance), homeFence: undefined }, context);
   const tagged = { ...PROMOTED, TagList: [{ Key: SUCCESSOR_TAG, Value: 'shop-use1' }] };
-  expect(actsIn(decideOn(tagged))).toEqual([{ kind: 'unmark-stale', instance: 'shop-usw2' }]);
+  expect(listDecidedActs(decideOn(tagged))).toEqual([{ kind: 'unmark-stale', instance: 'shop-usw2' }]);
   expect(decideOn(PROMOTED)).toMatchObject({ outcome: 'adopted', detail: expect.not.stringContaining('address') });
 });
 
 test.each(['backing-up', 'upgrading', 'storage-full'])('no planned promotion is tried in the status %s', (status) => {
   const seen = { database: copiedUntil(111, { ...REPLICA, DBInstanceStatus: status }), homeFence: undefined };
-  expect(promoteDatabase.decide(seen, createContext(PLANNED, FENCED, 130, APP))).toMatchObject({ do: 'wait' });
+  expect(promoteDatabase.decide(seen, buildPromotionContext(PLANNED, FENCED, 130, APP))).toMatchObject({ do: 'wait' });
 });
 
 test('a replica that reboots before the fence never leads to a forced promotion', () => {
   const seen = copiedUntil(111, { ...REPLICA, DBInstanceStatus: 'rebooting' });
   const rebooting = seen.known ? known({ ...seen.value, failover: { status: 'pending' } }) : seen;
   const decide = (events: History) =>
-    promoteDatabase.decide({ database: rebooting, homeFence: undefined }, createContext(PLANNED, events, 1_500, APP))
-      .do;
+    promoteDatabase.decide(
+      { database: rebooting, homeFence: undefined },
+      buildPromotionContext(PLANNED, events, 1_500, APP),
+    ).do;
   expect([decide([SCALED]), decide(FENCED)]).toEqual(['wait', 'ask']);
 });
 
 test('a replica’s reboot does not count as the cancellation of a call that AWS never accepted', () => {
-  const events = [...FENCED, called(PROMOTION, 120), observed(HOME, 'moving', 130), observed(HOME, 'settled', 140)];
-  const context = createContext(PLANNED, events, 180, APP);
+  const events = [
+    ...FENCED,
+    databaseCalledAt(PROMOTION, 120),
+    databaseObservedAt(HOME, 'moving', 130),
+    databaseObservedAt(HOME, 'settled', 140),
+  ];
+  const context = buildPromotionContext(PLANNED, events, 180, APP);
 
-  expect(actsIn(decidePromotion(copiedUntil(170), context, undefined, 'stopped'))).toEqual([PROMOTION]);
+  expect(listDecidedActs(decidePromotion(copiedUntil(170), context, undefined, 'stopped'))).toEqual([PROMOTION]);
 });

@@ -2,15 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { WriterMovement } from '../../../../core/data/database-state.ts';
 import { listDatabaseEvents } from '../../../../lambdas/steps/promote-database/step.ts';
-import { database, HOME, members, planned, STANDBY, timed } from '../../../core/fixture.ts';
-import { contextOf } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, HOME, listMembers, observedDatabase, STANDBY } from '../../../core/fixture.ts';
+import { buildStepContext } from '../fixture.ts';
 
-type Events = NonNullable<Parameters<typeof contextOf>[2]>['events'];
+type Events = NonNullable<Parameters<typeof buildStepContext>[2]>['events'];
 const at = (seconds: number, events: Events = []) =>
-  contextOf('promote-database', seconds, { events, from: planned('lost') });
+  buildStepContext('promote-database', seconds, { events, from: buildPlanAndFacts('lost') });
 /** What the step wrote down of a look. */
 const observed = (writer: string, movement: WriterMovement, seconds: number) =>
-  timed(
+  eventAt(
     {
       type: 'database-observed',
       by: 'step:promote-database',
@@ -18,8 +18,8 @@ const observed = (writer: string, movement: WriterMovement, seconds: number) =>
     },
     seconds,
   );
-const before = known(database());
-const moved = known(database({ members: members('standby') }));
+const before = known(observedDatabase());
+const moved = known(observedDatabase({ members: listMembers('standby') }));
 
 describe('the writer’s location', () => {
   test('records the database writer’s region only when it changes', () => {

@@ -8,22 +8,22 @@ import { decidePromotion } from '../../../../lambdas/steps/promote-database/step
 import { proposeFallback } from '../../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
 import {
-  database,
+  buildPlanAndFacts,
+  buildTopology,
+  eventAt,
   HOME,
   HOME_CLUSTER,
-  later,
-  members,
-  planned,
+  listMembers,
+  observedDatabase,
   STANDBY,
-  timed,
-  topology,
+  timeAt,
 } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
-import { actsIn, changesOf, ended } from '../fixture.ts';
-import { accepted, before, cluster, healthy, lost } from '../promotion.ts';
+import { listChanges, listDecidedActs, stepDone } from '../fixture.ts';
+import { callAcceptedAt, cluster, FORCED_PROMOTE, PLANNED_PROMOTE, WRITER_AT_HOME } from '../promotion.ts';
 import {
-  called,
-  createContext,
+  buildPromotionContext,
+  databaseCalledAt,
   type History,
   homeAnswered,
   lifted,
@@ -33,7 +33,7 @@ import {
   SHOP,
 } from '../promotion-events.ts';
 
-const FENCED = ended('fence', 110, 'done', { fence: 'fenced' });
+const FENCED = stepDone('fence', 110, 'done', { fence: 'fenced' });
 
 const changeDatabasePlan = ({ plan, facts }: Planned, change: object): Planned => ({
   plan: { ...plan, database: { ...plan.database, ...change } },
@@ -43,13 +43,18 @@ const changeDatabasePlan = ({ plan, facts }: Planned, change: object): Planned =
 afterEach(() => vi.restoreAllMocks());
 
 test('a late failover needs a new approval if a home that still writes would lose more than was approved', () => {
-  const { plan, facts } = planned('impaired', { choice: 'failover' });
-  const context = createContext(
+  const { plan, facts } = buildPlanAndFacts('impaired', { choice: 'failover' });
+  const context = buildPromotionContext(
     { plan: { ...plan, maxLoss_s: 300 }, facts: { ...facts, unfenced_s: 30 } },
-    [ended('preflight', 70), ended('fence', 110, 'unconfirmed', { fence: 'unknown' }), called(FAILOVER, 120)],
+    [
+      stepDone('preflight', 70),
+      stepDone('fence', 110, 'unconfirmed', { fence: 'unknown' }),
+      databaseCalledAt(FAILOVER, 120),
+    ],
     1_500,
   );
-  const decide = (lag = database().lag) => changesOf(decidePromotion(known(database({ lag })), context));
+  const decide = (lag = observedDatabase().lag) =>
+    listChanges(decidePromotion(known(observedDatabase({ lag })), context));
 
   expect(decide()).toMatchObject([{ act: FAILOVER, whyUnapproved: undefined }]);
   expect(decide(known({ lag_ms: 1_400_000, age_s: 10 }))).toMatchObject([
@@ -59,17 +64,17 @@ test('a late failover needs a new approval if a home that still writes would los
 
 describe('a delayed forced call checks the approved loss again', () => {
   const by = 'muster';
-  const unfenced = ended('fence', 110, 'unconfirmed', { fence: 'unknown' });
-  const fencedLate = ended('fence', 900, 'done', { fence: 'fenced' });
+  const unfenced = stepDone('fence', 110, 'unconfirmed', { fence: 'unknown' });
+  const fencedLate = stepDone('fence', 900, 'done', { fence: 'fenced' });
   const resumed = noted({ kind: 'pause-ended' }, 1_490);
-  const fenceResumed = timed({ type: 'step-noted', by, data: { step: 'fence', note: { kind: 'pause-ended' } } }, 100);
+  const fenceResumed = eventAt({ type: 'step-noted', by, data: { step: 'fence', note: { kind: 'pause-ended' } } }, 100);
   const retried = (step: 'fence' | 'promote-database', at_s: number) =>
-    timed({ type: 'step-resumed', by, data: { step, choice: 'retry', by: 'bo' } }, at_s);
-  const tried = called(FAILOVER, 120);
+    eventAt({ type: 'step-resumed', by, data: { step, choice: 'retry', by: 'bo' } }, at_s);
+  const tried = databaseCalledAt(FAILOVER, 120);
   const seen = (fence: 'fenced' | 'unknown' | 'unreachable') =>
-    timed({ type: 'fence-observed', by, data: { fence, detail: '' } }, 900);
-  const data = { at: later(900), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
-  const served = timed({ type: 'users-observed', by, data }, 900);
+    eventAt({ type: 'fence-observed', by, data: { fence, detail: '' } }, 900);
+  const data = { at: timeAt(900), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+  const served = eventAt({ type: 'users-observed', by, data }, 900);
 
   test.each([
     ['if home cannot be stopped', 'impaired', { unfenced_s: 30 }, [unfenced], true],
@@ -90,28 +95,28 @@ describe('a delayed forced call checks the approved loss again', () => {
     ['but not after a pause with home fenced', 'impaired', {}, [FENCED, resumed], false],
     ['but not after a pause with home lost', 'lost', {}, [unfenced, resumed], false],
   ] as const)('%s', (_, verdict, more, events, asksAgain) => {
-    const { plan, facts } = planned(verdict, { choice: 'failover' });
+    const { plan, facts } = buildPlanAndFacts(verdict, { choice: 'failover' });
     const approved = { plan: { ...plan, maxLoss_s: 300 }, facts: { ...facts, ...more } };
-    const context = createContext(approved, [ended('preflight', 70), ...events], 1_500);
-    const lagging = known(database({ lag: known({ lag_ms: 1_400_000, age_s: 10 }) }));
-    expect(changesOf(decidePromotion(lagging, context))).toMatchObject([
+    const context = buildPromotionContext(approved, [stepDone('preflight', 70), ...events], 1_500);
+    const lagging = known(observedDatabase({ lag: known({ lag_ms: 1_400_000, age_s: 10 }) }));
+    expect(listChanges(decidePromotion(lagging, context))).toMatchObject([
       { whyUnapproved: asksAgain ? expect.stringContaining('may be lost now') : undefined },
     ]);
   });
 
   function findExcess(verdict: 'lost' | 'impaired', events: History, app = SHOP) {
-    const { plan, facts } = planned(verdict, { choice: 'failover' });
+    const { plan, facts } = buildPlanAndFacts(verdict, { choice: 'failover' });
     const approved = { plan: { ...plan, maxLoss_s: 300 }, facts };
-    const { operation } = createContext(approved, [unfenced, tried, ...events], 1_500, app);
-    const noReturn = { how: 'called', act: FAILOVER, at: later(120) } as const;
-    return findExcessLossAtCall({ ...operation, noReturn }, known({ lag_ms: 1_400_000, age_s: 10 }), later(1_500));
+    const { operation } = buildPromotionContext(approved, [unfenced, tried, ...events], 1_500, app);
+    const noReturn = { how: 'called', act: FAILOVER, at: timeAt(120) } as const;
+    return findExcessLossAtCall({ ...operation, noReturn }, known({ lag_ms: 1_400_000, age_s: 10 }), timeAt(1_500));
   }
 
   test.each(['lost', 'impaired'] as const)(
     'but not once AWS has accepted a call that leaves a home that was %s',
     (verdict) => {
       expect(findExcess(verdict, [served])).toContain('may be lost now');
-      expect(findExcess(verdict, [accepted(FAILOVER, 121), served])).toBeUndefined();
+      expect(findExcess(verdict, [callAcceptedAt(FAILOVER, 121), served])).toBeUndefined();
     },
   );
 
@@ -131,33 +136,38 @@ test('a switchover waits for the team’s own capacity step', () => {
     steps: { capacity: { title: 'Scale', function: 'scale', on: ['promote'], within_minutes: 10 } },
   };
   const decide = (...events: History) =>
-    decidePromotion(before, createContext(healthy, [ended('scale-out', 90), FENCED, ...events], 130, app));
+    decidePromotion(
+      WRITER_AT_HOME,
+      buildPromotionContext(PLANNED_PROMOTE, [stepDone('scale-out', 90), FENCED, ...events], 130, app),
+    );
 
   expect(decide()).toMatchObject({ do: 'wait' });
-  expect(actsIn(decide(ended('own-capacity', 120)))).toEqual([SWITCHOVER]);
+  expect(listDecidedActs(decide(stepDone('own-capacity', 120)))).toEqual([SWITCHOVER]);
 });
 
 test('the step pauses at once if the new writer has failed', () => {
-  const failed = known(database({ members: members('standby'), standbyCluster: cluster('available', 'failed') }));
-  expect(decidePromotion(failed, createContext(lost, [], 130))).toMatchObject({
+  const failed = known(
+    observedDatabase({ members: listMembers('standby'), standbyCluster: cluster('available', 'failed') }),
+  );
+  expect(decidePromotion(failed, buildPromotionContext(FORCED_PROMOTE, [], 130))).toMatchObject({
     do: 'pause',
     why: expect.stringContaining('repair it in RDS'),
   });
 });
 
 test('a paused step does not let the fence begin, because no promotion would follow', () => {
-  const headless = changeDatabasePlan(healthy, { addInstance: { when: 'before-move' } });
-  const paused = timed(
+  const headless = changeDatabasePlan(PLANNED_PROMOTE, { addInstance: { when: 'before-move' } });
+  const paused = eventAt(
     {
       type: 'step-paused',
       by: 'muster',
-      data: { step: 'promote-database', why: '', deadline: later(900), nonce: 'n' },
+      data: { step: 'promote-database', why: '', deadline: timeAt(900), nonce: 'n' },
     },
     120,
   );
 
-  expect(listInstanceReadyEvents(before, createContext(headless, [], 130))).toHaveLength(1);
-  expect(listInstanceReadyEvents(before, createContext(headless, [paused], 130))).toEqual([]);
+  expect(listInstanceReadyEvents(WRITER_AT_HOME, buildPromotionContext(headless, [], 130))).toHaveLength(1);
+  expect(listInstanceReadyEvents(WRITER_AT_HOME, buildPromotionContext(headless, [paused], 130))).toEqual([]);
 });
 
 describe('the loss that approvers read', () => {
@@ -165,25 +175,31 @@ describe('the loss that approvers read', () => {
     ['connected', true],
     ['pending-resync', false],
   ] as const)('a renewal knows it only from a whole copy: %s', (synchronization, isKnown) => {
-    const copy = known(database({ members: members('home').map((member) => ({ ...member, synchronization })) }));
-    const context = createContext(lost, [called(FAILOVER, 100), accepted(FAILOVER, 101)], 1_900);
-    expect(replanPromotion(context, topology('lost', { database: copy }))).toMatchObject({
+    const copy = known(
+      observedDatabase({ members: listMembers('home').map((member) => ({ ...member, synchronization })) }),
+    );
+    const context = buildPromotionContext(
+      FORCED_PROMOTE,
+      [databaseCalledAt(FAILOVER, 100), callAcceptedAt(FAILOVER, 101)],
+      1_900,
+    );
+    expect(replanPromotion(context, buildTopology('lost', { database: copy }))).toMatchObject({
       value: { facts: { expectedLoss_s: { known: isKnown } } },
     });
   });
 
   test.each<[string, Planned, History, boolean]>([
-    ['home is still stopped', lost, [], true],
-    ['its tasks were restarted', lost, [noted({ kind: 'fence-broken' }, 200)], false],
+    ['home is still stopped', FORCED_PROMOTE, [], true],
+    ['its tasks were restarted', FORCED_PROMOTE, [noted({ kind: 'fence-broken' }, 200)], false],
     [
       'the fence was lifted, although no task runs yet',
-      lost,
-      [lifted(200), timed({ type: 'fence-observed', by: 'muster', data: { fence: 'fenced', detail: '' } }, 201)],
+      FORCED_PROMOTE,
+      [lifted(200), eventAt({ type: 'fence-observed', by: 'muster', data: { fence: 'fenced', detail: '' } }, 201)],
       false,
     ],
-    ['a switchover has left home running', healthy, [], false],
+    ['a switchover has left home running', PLANNED_PROMOTE, [], false],
   ])('a fallback counts it up to the fence only while that holds: %s', (_, { plan, facts }, events, isCounted) => {
-    const context = createContext({ plan, facts: { ...facts, writesAcross: null } }, [FENCED, ...events], 800);
+    const context = buildPromotionContext({ plan, facts: { ...facts, writesAcross: null } }, [FENCED, ...events], 800);
     expect(proposeFallback(context, 'it hangs')).toMatchObject({
       facts: { lossIfStillDown_s: isCounted ? expect.any(Number) : undefined },
     });
@@ -191,16 +207,16 @@ describe('the loss that approvers read', () => {
 });
 
 describe('the old region’s view of a switchover, which can open Abort', () => {
-  function observe({ from = healthy, region = STANDBY, Status = 'available', IsWriter = true }) {
+  function observe({ from = PLANNED_PROMOTE, region = STANDBY, Status = 'available', IsWriter = true }) {
     const GlobalClusterMembers = [{ DBClusterArn: HOME_CLUSTER, IsWriter }];
     fakeAws({
       DescribeGlobalClusters: { GlobalClusters: [{ GlobalClusterIdentifier: 'shop', Status, GlobalClusterMembers }] },
     });
 
-    const context = createContext(healthy, [], 300);
+    const context = buildPromotionContext(PLANNED_PROMOTE, [], 300);
     return observeAbandonedSwitchover({
       ...context,
-      operation: { ...context.operation, plan: from.plan, lostRegion: { region, since: later(200) } },
+      operation: { ...context.operation, plan: from.plan, lostRegion: { region, since: timeAt(200) } },
     });
   }
 
@@ -210,8 +226,8 @@ describe('the old region’s view of a switchover, which can open Abort', () => 
 
   test.each([
     ['the target answers', { region: HOME }],
-    ['the move is a failover', { from: lost }],
-    ['a replica is promoted', { from: changeDatabasePlan(healthy, { kind: 'rds-replica' }) }],
+    ['the move is a failover', { from: FORCED_PROMOTE }],
+    ['a replica is promoted', { from: changeDatabasePlan(PLANNED_PROMOTE, { kind: 'rds-replica' }) }],
     ['the old writer is demoted', { IsWriter: false }],
     ['the switchover still runs', { Status: 'switching-over' }],
   ])('it does not count if %s', async (_, situation) => {

@@ -6,17 +6,17 @@ import { formatLoss } from '../../../../core/engine/format/loss.ts';
 import type { MovePlan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { escalateIfStuck, proposeFallback } from '../../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, move } from '../../../core/acts.ts';
-import { HOME, later, planned, timed } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { contextOf, ended } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, HOME, timeAt } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { buildStepContext, stepDone } from '../fixture.ts';
 
 const STEP = 'promote-database';
 const BY = 'step:promote-database';
 const observed = (movement: WriterMovement, seconds: number) =>
-  timed({ type: 'database-observed', by: BY, data: { step: STEP, writer: HOME, movement, says: '' } }, seconds);
+  eventAt({ type: 'database-observed', by: BY, data: { step: STEP, writer: HOME, movement, says: '' } }, seconds);
 /** An approved failover, called at 100 s while a switchover hangs. */
-const called = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: FAILOVER, noReturn: true } }, 100);
-const refused = timed(
+const called = eventAt({ type: 'step-acting', by: BY, data: { step: STEP, act: FAILOVER, noReturn: true } }, 100);
+const refused = eventAt(
   {
     type: 'step-noted',
     by: BY,
@@ -24,12 +24,12 @@ const refused = timed(
   },
   101,
 );
-const accepted = timed({ type: 'step-accepted', by: BY, data: { step: STEP, act: FAILOVER } }, 101);
+const accepted = eventAt({ type: 'step-accepted', by: BY, data: { step: STEP, act: FAILOVER } }, 101);
 const movesSince = [observed('cancelling', 900), observed('moving', 914)];
 
 /** Whether people are asked, so many seconds after the start, that the call hangs. */
 function isAskedAbout(seconds: number, events: readonly (typeof called)[]) {
-  const context = contextOf(STEP, seconds, { events, from: planned('lost') });
+  const context = buildStepContext(STEP, seconds, { events, from: buildPlanAndFacts('lost') });
   const newest = context.state?.acts.findLast(({ act }) => isSameAct(act, FAILOVER));
   return escalateIfStuck(context, newest, 'something moves') !== undefined;
 }
@@ -53,22 +53,22 @@ test.each([
   ['healthy', 'switchover', 'failover'],
   ['lost', 'failover', 'detach'],
 ] as const)('when a move from a %s home hangs, proposes replacing the %s with a %s', (verdict, method, next) => {
-  const act = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
-  const context = contextOf(STEP, 701, { events: [act], from: planned(verdict) });
+  const act = eventAt({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
+  const context = buildStepContext(STEP, 701, { events: [act], from: buildPlanAndFacts(verdict) });
   const asked = escalateIfStuck(context, context.state?.acts[0], 'it moves');
   expect(asked).toMatchObject({
     do: 'ask',
-    why: naming(method, '10 minutes'),
+    why: textContaining(method, '10 minutes'),
     plan: { forced: true, maxLoss_s: null, database: { method: next, callRegion: 'us-west-2' } },
   });
 });
 
 describe('the data loss in the request to approve a fallback', () => {
-  const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
-  const answered = timed({ type: 'home-observed', by: 'x', data: { verdict: 'healthy', says: '' } }, 90);
-  const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 203);
+  const silent = stepDone('preflight', 70, 'done', { home: 'silent', silentSince: timeAt(3) });
+  const answered = eventAt({ type: 'home-observed', by: 'x', data: { verdict: 'healthy', says: '' } }, 90);
+  const fenced = eventAt({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 203);
   function ask(seconds: number, events: readonly (typeof called)[], writesAcross: string | null = null) {
-    const { operation, ...context } = contextOf(STEP, seconds, { events });
+    const { operation, ...context } = buildStepContext(STEP, seconds, { events });
     const facts = { ...operation.facts, writesAcross };
     const question = proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs');
     if (question?.do !== 'ask') throw new Error('no question');
@@ -80,17 +80,17 @@ describe('the data loss in the request to approve a fallback', () => {
     const { plan, facts } = ask(700, [silent]);
     expect(getLoss_s(1_500, [silent])).toBe(facts.lossIfStillDown_s);
     expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 + 30 * 60 });
-    expect(formatLoss(plan as MovePlan, facts, later(0))).toContain('if us-east-1 stays down');
+    expect(formatLoss(plan as MovePlan, facts, timeAt(0))).toContain('if us-east-1 stays down');
   });
   test('a fallback’s data loss includes the move if Muster cannot stop home', () => {
-    const { operation, ...context } = contextOf(STEP, 700, { events: [] });
+    const { operation, ...context } = buildStepContext(STEP, 700, { events: [] });
     const facts = { ...operation.facts, unfenced_s: 400 };
     expect(proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs')).toMatchObject({
       facts: { expectedLoss_s: ask(700 + 400, []).facts.expectedLoss_s },
     });
   });
   test('a fallback’s data loss stays unknown when the plan could not estimate it', () => {
-    const { operation, ...context } = contextOf(STEP, 700, { events: [silent] });
+    const { operation, ...context } = buildStepContext(STEP, 700, { events: [silent] });
     const facts = { ...operation.facts, expectedLoss_s: { known: false, why: 'it is not synchronised' } as const };
     expect(proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs')).toMatchObject({
       facts: { expectedLoss_s: facts.expectedLoss_s, lossIfStillDown_s: undefined },
@@ -105,7 +105,7 @@ describe('the data loss in the request to approve a fallback', () => {
 
 describe('the warnings in the request to approve a fallback', () => {
   function ask(verdict: 'healthy' | 'lost', change: Partial<PlanFacts>): PlanFacts {
-    const { operation, ...context } = contextOf(STEP, 700, { from: planned(verdict) });
+    const { operation, ...context } = buildStepContext(STEP, 700, { from: buildPlanAndFacts(verdict) });
     const facts = { ...operation.facts, ...change };
     const question = proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs');
     return question?.do === 'ask' ? question.facts : expect.unreachable();
@@ -129,10 +129,13 @@ describe('the warnings in the request to approve a fallback', () => {
 
 describe('the advice to cancel a stuck move', () => {
   const escalate = (method: 'switchover' | 'failover', events: readonly (typeof called)[], hasFallback = true) => {
-    const act = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
-    const from = planned(method === 'switchover' ? 'healthy' : 'lost');
+    const act = eventAt({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
+    const from = buildPlanAndFacts(method === 'switchover' ? 'healthy' : 'lost');
     const plan = { ...from.plan, database: { ...from.plan.database, ...(!hasFallback && { fallback: null }) } };
-    const context = contextOf(STEP, 701, { events: [act, ...events], from: { ...from, plan: plan as MovePlan } });
+    const context = buildStepContext(STEP, 701, {
+      events: [act, ...events],
+      from: { ...from, plan: plan as MovePlan },
+    });
     return escalateIfStuck(context, context.state?.acts[0], 'it moves');
   };
   const moving = observed('moving', 110);
@@ -154,7 +157,7 @@ describe('the advice to cancel a stuck move', () => {
     [
       'a switchover from a lost region',
       'switchover',
-      [moving, timed({ type: 'home-observed', by: BY, data: { verdict: 'lost', says: 'no answer' } }, 200)],
+      [moving, eventAt({ type: 'home-observed', by: BY, data: { verdict: 'lost', says: 'no answer' } }, 200)],
     ],
   ] as const)('is left out for %s', (_, method, events) => {
     expect(escalate(method, events)?.why).toMatch(/stuck for 10 minutes \(it moves\)(?!.*ancel)/);

@@ -10,14 +10,20 @@ import { decideIfCallObstructed } from '../../../../lambdas/steps/promote-databa
 import { handlePromotionRefusal } from '../../../../lambdas/steps/promote-database/refused.ts';
 import { decidePromotion } from '../../../../lambdas/steps/promote-database/step.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
-import { approvedOperation, database, HOME, later, timed } from '../../../core/fixture.ts';
-import { no } from '../../aws.ts';
-import { actsIn, ended } from '../fixture.ts';
-import { before, healthy, lost, moved, observed } from '../promotion.ts';
+import { approvedOperation, eventAt, HOME, observedDatabase, timeAt } from '../../../core/fixture.ts';
+import { clientError } from '../../aws.ts';
+import { listDecidedActs, stepDone } from '../fixture.ts';
+import {
+  databaseObservedAt,
+  FORCED_PROMOTE,
+  PLANNED_PROMOTE,
+  WRITER_AT_HOME,
+  WRITER_IN_STANDBY,
+} from '../promotion.ts';
 import {
   asked,
-  called,
-  createContext,
+  buildPromotionContext,
+  databaseCalledAt,
   decided,
   type History,
   homeAnswered,
@@ -26,22 +32,25 @@ import {
 } from '../promotion-events.ts';
 
 const [step, by] = ['promote-database', 'step:promote-database'] as const;
-const FENCED = ended('fence', 95, 'done', { fence: 'fenced' });
-const ERROR = timed({ type: 'step-looked', by, data: { step, says: 'InternalFailure', isChangeFailing: true } }, 130);
-const STALL = timed(
-  { type: 'step-paused', by, data: { step, why: '', deadline: later(9000), nonce: 'n', isStalled: true } },
+const FENCED = stepDone('fence', 95, 'done', { fence: 'fenced' });
+const ERROR = eventAt({ type: 'step-looked', by, data: { step, says: 'InternalFailure', isChangeFailing: true } }, 130);
+const STALL = eventAt(
+  { type: 'step-paused', by, data: { step, why: '', deadline: timeAt(9000), nonce: 'n', isStalled: true } },
   280,
 );
-const CALLED = [FENCED, called(FAILOVER, 100)];
+const CALLED = [FENCED, databaseCalledAt(FAILOVER, 100)];
 const FAILING = [...CALLED, ERROR];
 const GIVEN_UP = noted({ kind: 'call-given-up' }, 420);
-const DETACH_PLAN = { ...lost.plan, database: { ...lost.plan.database, method: 'detach' } as DatabasePlan };
+const DETACH_PLAN = {
+  ...FORCED_PROMOTE.plan,
+  database: { ...FORCED_PROMOTE.plan.database, method: 'detach' } as DatabasePlan,
+};
 const DETACH_APPROVED = [asked(DETACH_PLAN, 280), decided('approved', 300)];
-const SERVED = { at: later(600), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
+const SERVED = { at: timeAt(600), canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: HOME } as const;
 
 function createMoment(at_s: number, events: History, change: Partial<Operation> = {}) {
-  const context = createContext(lost, events, at_s);
-  const noReturn = { how: 'called', act: FAILOVER, at: later(100) } as const;
+  const context = buildPromotionContext(FORCED_PROMOTE, events, at_s);
+  const noReturn = { how: 'called', act: FAILOVER, at: timeAt(100) } as const;
   return { ...context, operation: { ...context.operation, noReturn, standingNoReturns: [noReturn], ...change } };
 }
 
@@ -50,9 +59,9 @@ test.each<[string, History]>([
   ['those, while people vote', [...CALLED, refused(FAILOVER, 101), ERROR, asked(DETACH_PLAN, 280)]],
   ['a try without any record of its answer', CALLED],
 ])('a refusal after %s withdraws nothing', (_, events) => {
-  const failure = toCallFailure(no('InvalidGlobalClusterStateFault'));
+  const failure = toCallFailure(clientError('InvalidGlobalClusterStateFault'));
   const handling = handlePromotionRefusal(
-    { plan: lost.plan.database as DatabasePlan },
+    { plan: FORCED_PROMOTE.plan.database as DatabasePlan },
     failure,
     createMoment(900, events),
   );
@@ -62,7 +71,7 @@ test.each<[string, History]>([
 
 test('a repeated detach that finds the cluster gone waits for RDS to show that', () => {
   const failure = { kind: 'refused', code: 'InvalidParameterValue', text: 'is not found in global cluster' } as const;
-  const context = createMoment(400, [...DETACH_APPROVED, called(DETACH, 340)]);
+  const context = createMoment(400, [...DETACH_APPROVED, databaseCalledAt(DETACH, 340)]);
 
   expect(handlePromotionRefusal({ plan: DETACH_PLAN.database }, failure, context)?.do).toBe('retry');
 });
@@ -72,8 +81,8 @@ test.each([
   ['healthy', 'none', false],
   ['impaired', 'unknown', false],
 ] as const)('home is %s and %s can write, so Abort comes before a lossy offer: %s', (verdict, canWrite, expected) => {
-  const facts = { ...healthy.facts, verdict, users: { ...SERVED, at: later(0), canWrite } };
-  expect(canAbortHelp(approvedOperation([], { ...healthy, facts }))).toBe(expected);
+  const facts = { ...PLANNED_PROMOTE.facts, verdict, users: { ...SERVED, at: timeAt(0), canWrite } };
+  expect(canAbortHelp(approvedOperation([], { ...PLANNED_PROMOTE, facts }))).toBe(expected);
 });
 
 test.each<[History, string]>([
@@ -82,7 +91,7 @@ test.each<[History, string]>([
 ])('neither a failed read nor other clients replace a stall: %#', (events, expected) => {
   const context = createMoment(1000, events, { users: [{ ...SERVED, canWrite: 'none' }] });
   const decisions = [unknown('silent'), known([{ value: 2, age_s: 10 }])].map((oldWriterConnections) =>
-    decideIfCallObstructed({ ...database(), oldWriterConnections }, 'stopped', context.state?.acts[0], context),
+    decideIfCallObstructed({ ...observedDatabase(), oldWriterConnections }, 'stopped', context.state?.acts[0], context),
   );
 
   expect([...decisions, decidePromotion(unknown('silent'), context)].map((one) => one?.do)).toEqual([
@@ -97,38 +106,41 @@ test.each([
   ['served users, and replicated their writes', [SERVED], known({ lag_ms: 0, age_s: 545 }), false],
   ['only answered', [], unknown('no data point'), false],
 ])('a home that %s between two failed tries', (_, users, lag, isExcess) => {
-  const lostAgain = timed({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 660);
+  const lostAgain = eventAt({ type: 'home-observed', by, data: { verdict: 'lost', says: '' } }, 660);
   const { operation } = createMoment(1200, [...FAILING, homeAnswered(600), lostAgain], { users });
 
-  expect(findExcessLossAtCall(operation, lag, later(1200)) !== undefined).toBe(isExcess);
+  expect(findExcessLossAtCall(operation, lag, timeAt(1200)) !== undefined).toBe(isExcess);
 });
 
 test.each<[string, History, string]>([
   ['an unanswered failover', FAILING, 'wait'],
   ['a refused failover', [...CALLED, refused(FAILOVER, 101)], 'change'],
-  ['the switchover of a lost home', [FENCED, called(SWITCHOVER, 100), ERROR], 'change'],
+  ['the switchover of a lost home', [FENCED, databaseCalledAt(SWITCHOVER, 100), ERROR], 'change'],
 ])('the first 30 s of a fallback that replaces %s', (_, events, first) => {
-  const decide = (at_s: number) => decidePromotion(before, createMoment(at_s, [...events, ...DETACH_APPROVED])).do;
+  const decide = (at_s: number) =>
+    decidePromotion(WRITER_AT_HOME, createMoment(at_s, [...events, ...DETACH_APPROVED])).do;
   expect([decide(329), decide(330)]).toEqual([first, 'change']);
 });
 
 test('only a person restores home after a call that may still take effect', () => {
-  const events = [ERROR, GIVEN_UP, asked(lost.plan, 421, { isRenewal: true })];
+  const events = [ERROR, GIVEN_UP, asked(FORCED_PROMOTE.plan, 421, { isRenewal: true })];
 
   expect(isHomeNeededToServe(approvedOperation(events))).toBe(false);
 });
 
 test('the approved detach replaces a withdrawn failover that begins late and hangs', () => {
-  const hanging = known(database({ status: 'failing-over', failover: { status: 'failing-over' } }));
-  const events = [FENCED, ERROR, ...DETACH_APPROVED, GIVEN_UP, observed(HOME, 'moving', 500)];
+  const hanging = known(observedDatabase({ status: 'failing-over', failover: { status: 'failing-over' } }));
+  const events = [FENCED, ERROR, ...DETACH_APPROVED, GIVEN_UP, databaseObservedAt(HOME, 'moving', 500)];
 
-  expect(decidePromotion(hanging, createContext(lost, events, 1099)).do).toBe('wait');
-  expect(actsIn(decidePromotion(hanging, createContext(lost, events, 1100)))).toEqual([DETACH]);
+  expect(decidePromotion(hanging, buildPromotionContext(FORCED_PROMOTE, events, 1099)).do).toBe('wait');
+  expect(listDecidedActs(decidePromotion(hanging, buildPromotionContext(FORCED_PROMOTE, events, 1100)))).toEqual([
+    DETACH,
+  ]);
 });
 
 test('a late effect is not called a move from before the operation', () => {
   const text = expect.stringContaining('given up');
-  expect(decidePromotion(moved, createContext(lost, [GIVEN_UP], 500))).toMatchObject({
+  expect(decidePromotion(WRITER_IN_STANDBY, buildPromotionContext(FORCED_PROMOTE, [GIVEN_UP], 500))).toMatchObject({
     detail: text,
     data: { by: null, why: text },
   });

@@ -9,23 +9,23 @@ import { readApproval } from '../../../../lambdas/steps/read-approval/step.ts';
 import { ask, decide, FACTS, PLAN, PLAN_HASH, page, type Timed } from '../../../core/engine/rounds-fixture.ts';
 import {
   abortsOf,
-  config,
-  database,
-  digest,
-  ID,
-  later,
-  opening,
-  timed,
-  topology,
-  vote,
+  buildTestConfig,
+  buildTopology,
+  castVote,
+  eventAt,
+  hashText,
+  listRequestEvents,
+  OPERATION_ID,
+  observedDatabase,
+  timeAt,
 } from '../../../core/fixture.ts';
-import { fakeAws, silence } from '../../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../../memory-ledger.ts';
+import { fakeAws, timeoutError } from '../../aws.ts';
+import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const CONFIG = config();
-const BO = vote('bo', 'approve', 9, PLAN);
+const CONFIG = buildTestConfig();
+const BO = castVote('bo', 'approve', 9, PLAN);
 const APPROVED = decide(1, 'approved', 10, ['ana', 'bo']);
 
 interface Setting {
@@ -37,17 +37,20 @@ interface Setting {
 }
 
 /** Reads the approval of a request that is open until second 900. */
-async function read(seconds: number, { events = [], votes = [], found = silence(), invocations = 1 }: Setting = {}) {
+async function read(
+  seconds: number,
+  { events = [], votes = [], found = timeoutError(), invocations = 1 }: Setting = {},
+) {
   let now = '';
-  const ledger = memoryLedger({ now: () => now });
-  const streams = { op: [...opening(PLAN, FACTS), ...events], vote: votes, abort: abortsOf(events, votes) };
+  const ledger = createMemoryLedger({ now: () => now });
+  const streams = { op: [...listRequestEvents(PLAN, FACTS), ...events], vote: votes, abort: abortsOf(events, votes) };
   for (const name of ['op', 'vote', 'abort'] as const) {
     for (const { event, at } of streams[name]) {
       now = at;
-      ledger.put(ledger[name](ID), event);
+      ledger.put(ledger[name](OPERATION_ID), event);
     }
   }
-  now = later(seconds);
+  now = timeAt(seconds);
   const calls = fakeAws({ Publish: {} });
   vi.spyOn(getPlanner('promote'), 'observe').mockImplementation(async () => {
     if (found instanceof Error) throw found;
@@ -62,21 +65,26 @@ async function read(seconds: number, { events = [], votes = [], found = silence(
     pageFormatter: PAGE_FORMATTERS,
   };
   const [result] = await Promise.all(
-    Array.from({ length: invocations }, () => readApproval({ operation: ID, step: 'read-approval' }, deps)),
+    Array.from({ length: invocations }, () => readApproval({ operation: OPERATION_ID, step: 'read-approval' }, deps)),
   );
-  const { rounds } = await requireOperation(deps, ID);
+  const { rounds } = await requireOperation(deps, OPERATION_ID);
   const pages = calls.map(({ input }) => JSON.parse(JSON.parse(String(input['Message'])).https).NewStateValue);
   return { status: result?.status, rounds, pages };
 }
 
-const ENDED = timed({ type: 'operation-ended', by: 'muster', data: { outcome: 'failed', why: '' } }, 11);
+const ENDED = eventAt({ type: 'operation-ended', by: 'muster', data: { outcome: 'failed', why: '' } }, 11);
 
 test.each<[string, Setting, string, string | undefined]>([
   ['no answer yet', {}, 'again', undefined],
   ['the quorum', { votes: [BO] }, 'done', 'approved'],
-  ['a decline', { votes: [vote('bo', 'decline', 9, PLAN)] }, 'stop', 'declined'],
+  ['a decline', { votes: [castVote('bo', 'decline', 9, PLAN)] }, 'stop', 'declined'],
   ['a needless question', { events: [decide(1, 'not-needed', 10)] }, 'done', 'not-needed'],
-  ['an approval and an abort', { events: [APPROVED], votes: [BO, vote('bo', 'abort', 11, PLAN)] }, 'stop', 'approved'],
+  [
+    'an approval and an abort',
+    { events: [APPROVED], votes: [BO, castVote('bo', 'abort', 11, PLAN)] },
+    'stop',
+    'approved',
+  ],
   ['an approval and the end', { events: [APPROVED, ENDED], votes: [BO] }, 'stop', 'approved'],
   ['an approval and a new question', { events: [APPROVED, ask(2, 11)], votes: [BO] }, 'again', undefined],
 ])('an operation continues only if its newest approval round allows it: %s', async (_, setting, status, outcome) => {
@@ -88,18 +96,18 @@ test.each([
   ['stays open while the request is pending', 210, [], []],
   ['stays open when the request is repeated', 901, [], []],
   ['is cleared by an approval', 210, [BO], ['OK']],
-  ['is cleared by a decline', 210, [vote('bo', 'decline', 9, PLAN)], ['OK']],
+  ['is cleared by a decline', 210, [castVote('bo', 'decline', 9, PLAN)], ['OK']],
 ])('the approvers’ pager alert %s', async (_, seconds, votes, pages) => {
   expect((await read(seconds, { events: [page(1, 1, 200)], votes })).pages).toEqual(pages);
 });
 
 describe('an expired approval request', () => {
   test('repeats an expired request with a full deadline and a new nonce', async () => {
-    const { status, rounds } = await read(901, { found: topology('lost'), invocations: 2 });
+    const { status, rounds } = await read(901, { found: buildTopology('lost'), invocations: 2 });
     expect(status).toBe('ask');
     expect(rounds).toMatchObject([
       { decision: { outcome: 'expired' } },
-      { round: 2, planHash: PLAN_HASH, deadline: later(901 + 900), nonce: 'new', isRenewal: false, votes: [] },
+      { round: 2, planHash: PLAN_HASH, deadline: timeAt(901 + 900), nonce: 'new', isRenewal: false, votes: [] },
     ]);
     expect(rounds[1]?.why).toMatch(/final try.*the plan is still valid/);
   });
@@ -108,17 +116,18 @@ describe('an expired approval request', () => {
     expect([status, rounds.length]).toEqual(['stop', 2]);
   });
   test('repeats an expired renewal with the same plan when AWS cannot be read', async () => {
-    const facts = { ...FACTS, observedAt: later(20) };
+    const facts = { ...FACTS, observedAt: timeAt(20) };
     const renewal = { isRenewal: true, plan: { ...PLAN, maxLoss_s: 900 }, planHash: 'other', facts } as const;
     const { status, rounds } = await read(921, { events: [APPROVED, ask(2, 20, renewal)], votes: [BO] });
     expect(status).toBe('ask');
     expect(rounds[2]).toMatchObject({ ...renewal, round: 3, why: expect.stringContaining('could not be observed') });
   });
   test('a repeated request has a new plan when the expected data loss has grown', async () => {
-    const lagging = known(database({ lag: known({ lag_ms: 600_000, age_s: 10 }) }));
-    const [, round] = (await read(901, { found: topology('lost', { at: later(901), database: lagging }) })).rounds;
+    const lagging = known(observedDatabase({ lag: known({ lag_ms: 600_000, age_s: 10 }) }));
+    const [, round] = (await read(901, { found: buildTopology('lost', { at: timeAt(901), database: lagging }) }))
+      .rounds;
     if (round === undefined) throw new Error('people are asked again');
     expect(round.plan.maxLoss_s).toBeGreaterThanOrEqual(600);
-    expect([round.planHash, round.facts.observedAt]).toEqual([hashPlan(round.plan, digest), later(901)]);
+    expect([round.planHash, round.facts.observedAt]).toEqual([hashPlan(round.plan, hashText), timeAt(901)]);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { handleCreationRefusal } from '../../../../lambdas/steps/recreate-home/refused.ts';
-import { acted, contextOf } from '../fixture.ts';
+import { buildStepContext, stepActing } from '../fixture.ts';
 
 const TAKEN = 'DBClusterAlreadyExistsFault';
 
@@ -15,8 +15,8 @@ test.each([
   ['shop-east', 'InvalidParameterValue', undefined, undefined],
 ])('creating %s beside the writer shop gets %s (first try %s s ago): %s', (cluster, code, age_s, expected) => {
   const act = { kind: 'create-cluster', cluster, source: 'shop' } as const;
-  const events = age_s === undefined ? [] : [acted('recreate-home', act, 500 - age_s)];
-  const context = contextOf('recreate-home', 500, { events });
+  const events = age_s === undefined ? [] : [stepActing('recreate-home', act, 500 - age_s)];
+  const context = buildStepContext('recreate-home', 500, { events });
 
   expect(handleCreationRefusal({ act }, { kind: 'refused', code, text: code }, context)?.do).toBe(expected);
 });

@@ -6,8 +6,16 @@ import type { HomeHistory } from '../../../../core/engine/folds/home.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { computeLargestLoss, observeStoreLoss } from '../../../../lambdas/steps/report/loss.ts';
 import { at, wellCopied } from '../../../core/data/buckets.ts';
-import { approvedOperation, HOME, later, planned, STANDBY, shop, termsWith } from '../../../core/fixture.ts';
-import { type Answer, fakeAws, silence } from '../../aws.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  buildTerms,
+  getShop,
+  HOME,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { type FakeAwsAnswer, fakeAws, timeoutError } from '../../aws.ts';
 import {
   FILES,
   NOW_MS,
@@ -17,31 +25,31 @@ import {
   storeAnswers,
   stubEnvironment,
 } from '../../data/stores-fixture.ts';
-import { connect, net } from '../../web.ts';
-import { ended } from '../fixture.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { stepDone } from '../fixture.ts';
 
 beforeEach(stubEnvironment);
 afterEach(restoreAll);
 
-const app = { ...shop(), data: [FILES] };
+const app = { ...getShop(), data: [FILES] };
 const topology = { stores: [known(wellCopied(FILES.home, FILES.standby))] };
 const withHome = (operation: Operation, change: Partial<HomeHistory>): Operation => ({
   ...operation,
   home: { ...operation.home, ...change },
 });
-const silentPreflight = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
-const forced = approvedOperation([silentPreflight], planned('lost', { app, topology }), termsWith(app));
-const plannedMove = approvedOperation([], planned('healthy', { app, topology }), termsWith(app));
+const silentPreflight = stepDone('preflight', 70, 'done', { home: 'silent', silentSince: timeAt(3) });
+const forced = approvedOperation([silentPreflight], buildPlanAndFacts('lost', { app, topology }), buildTerms(app));
+const plannedMove = approvedOperation([], buildPlanAndFacts('healthy', { app, topology }), buildTerms(app));
 
 describe('the reported data loss of a failover', () => {
-  const failover = { by: 'failover', copiedUntil: later(-57), why: '' } as const;
+  const failover = { by: 'failover', copiedUntil: timeAt(-57), why: '' } as const;
   const fence = (state: 'fenced' | 'draining' | 'unreachable') => ({
-    fence: { fence: state, detail: '', at: later(600) },
+    fence: { fence: state, detail: '', at: timeAt(600) },
   });
 
   test.each<[string, Partial<HomeHistory>, number | null]>([
     ['ends at home’s outage if the fence found home unreachable', fence('unreachable'), 60],
-    ['ends at home’s outage if home has not answered since', { answeredAt: later(2) }, 60],
+    ['ends at home’s outage if home has not answered since', { answeredAt: timeAt(2) }, 60],
     ['is unbounded if the fence saw tasks running at home', fence('draining'), null],
   ])('a failover’s data loss %s', (_, home, rpo_s) => {
     expect(computeLargestLoss(withHome(forced, home), failover, 'silent', undefined).rpo_s).toBe(rpo_s);
@@ -71,7 +79,7 @@ describe('the reported data loss of a failover', () => {
     ['does not limit the data loss by itself', undefined, null],
     ['limits the data loss if it has blocked the listeners', { listeners: ['arn:listener'] }, 657],
   ])('a fence without services %s', (_, listeners, rpo_s) => {
-    const terms = termsWith({ ...app, services: [], ...(listeners && { fence: listeners }) });
+    const terms = buildTerms({ ...app, services: [], ...(listeners && { fence: listeners }) });
     const facts = { ...forced.facts, writesAcross: null };
     const operation = { ...withHome(forced, fence('fenced')), facts, request: { ...forced.request, terms } };
     expect(computeLargestLoss(operation, failover, 'answered', undefined).rpo_s).toBe(rpo_s);
@@ -82,7 +90,7 @@ describe('the reported data loss of a failover', () => {
     (home) => {
       const stopped = withHome(forced, {
         ...fence('unreachable'),
-        previousFence: { ...fence('fenced').fence, at: later(200) },
+        previousFence: { ...fence('fenced').fence, at: timeAt(200) },
       });
       expect(
         computeLargestLoss(stopped, { ...failover, copiedUntil: null, why: 'no data point' }, home, undefined),
@@ -91,18 +99,18 @@ describe('the reported data loss of a failover', () => {
   );
 
   const acting = (kind: Act['kind'], region: string, seconds: number) => ({
-    fenceActs: [{ act: { kind, region }, at: later(seconds) }] as unknown as HomeHistory['fenceActs'],
+    fenceActs: [{ act: { kind, region }, at: timeAt(seconds) }] as unknown as HomeHistory['fenceActs'],
   });
   test.each<[string, Partial<HomeHistory>, string]>([
-    ['is when home was first seen answering', { states: [{ state: 'impaired', at: later(120) }] }, '23:16'],
-    ['ignores an observation that home is lost', { states: [{ state: 'lost', at: later(120) }] }, '23:19'],
-    ['ignores a lifted fence', { states: [{ state: 'open', at: later(120) }] }, '23:19'],
-    ['ignores an observation from before the outage', { states: [{ state: 'impaired', at: later(2) }] }, '23:19'],
+    ['is when home was first seen answering', { states: [{ state: 'impaired', at: timeAt(120) }] }, '23:16'],
+    ['ignores an observation that home is lost', { states: [{ state: 'lost', at: timeAt(120) }] }, '23:19'],
+    ['ignores a lifted fence', { states: [{ state: 'open', at: timeAt(120) }] }, '23:19'],
+    ['ignores an observation from before the outage', { states: [{ state: 'impaired', at: timeAt(2) }] }, '23:19'],
     ['is when Muster stopped its tasks, if that came first', acting('set-capacity', HOME, 180), '23:17'],
     ['ignores tasks stopped in the standby', acting('set-capacity', STANDBY, 180), '23:19'],
     ['ignores a disabled worker', acting('disable-worker', HOME, 180), '23:19'],
   ])('the reported time of home’s recovery %s', (_, home, time) => {
-    const operation = withHome(forced, { answeredAt: later(300), ...home });
+    const operation = withHome(forced, { answeredAt: timeAt(300), ...home });
     expect(computeLargestLoss(operation, failover, 'answered', undefined).how).toContain(`(seen at ${time} UTC)`);
   });
 });
@@ -122,12 +130,12 @@ describe('the reported data loss of a lagging bucket', () => {
   const published = { [`${STANDBY} ReplicationLatency Maximum files-use1 files-usw2`]: [[at(10)]] };
   async function report(
     operation: Operation,
-    { isHomeUp = false, answers = {} as Record<string, Answer>, faults = [] as StoreCopyFaults[] } = {},
+    { isHomeUp = false, answers = {} as Record<string, FakeAwsAnswer>, faults = [] as StoreCopyFaults[] } = {},
   ) {
     fakeAws({ ...storeAnswers(published), ...answers });
-    net.resolve = () => ['203.0.113.1'];
-    net.ask = () => (isHomeUp ? { status: 200 } : silence());
-    connect();
+    fakeNetwork.resolve = () => ['203.0.113.1'];
+    fakeNetwork.ask = () => (isHomeUp ? { status: 200 } : timeoutError());
+    stubNetwork();
     return (await observeStoreLoss(operation, app, NOW_MS, faults))?.[0];
   }
 
@@ -139,7 +147,7 @@ describe('the reported data loss of a lagging bucket', () => {
     ['the plan’s 90 s if home last answered before the plan', -1, 90],
     ['the new figure if home answered at the time of the plan', 0, 70],
   ])('a forced move’s bucket loss is %s', async (_, seconds, rpo_s) => {
-    expect((await report(withHome(forced, { answeredAt: later(seconds) })))?.rpo_s).toBe(rpo_s);
+    expect((await report(withHome(forced, { answeredAt: timeAt(seconds) })))?.rpo_s).toBe(rpo_s);
   });
   test('uses the bucket’s current lag when the plan has no loss estimate', async () => {
     expect((await report(approvedOperation()))?.rpo_s).toBe(70);

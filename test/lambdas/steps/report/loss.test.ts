@@ -9,14 +9,23 @@ import { findConfirmedHomeSilentSince } from '../../../../core/steps/preflight/s
 import { assessStoreLoss, computeLargestLoss, observeStoreLoss } from '../../../../lambdas/steps/report/loss.ts';
 import { wellCopied } from '../../../core/data/buckets.ts';
 import { at } from '../../../core/data/tables.ts';
-import { approvedOperation, HOME, later, planned, STANDBY, shop, termsWith, timed } from '../../../core/fixture.ts';
-import { fakeAws, namesOf } from '../../aws.ts';
-import { connect, net } from '../../web.ts';
-import { ended } from '../fixture.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  buildTerms,
+  eventAt,
+  getShop,
+  HOME,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { fakeAws, listCallNames } from '../../aws.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { stepDone } from '../fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' } as const] };
+const app = { ...getShop(), data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' } as const] };
 /** Its newest data point is a minute old. */
 const bucket = (behind_s: number) =>
   known({
@@ -36,21 +45,21 @@ const bucket = (behind_s: number) =>
     metrics: known([{ rule: 'all', latency_s: [at(behind_s)], pendingObjects: [at(0), at(0, 120)] }]),
   } as unknown as StoreObserved);
 const plannedWith = (verdict: HomeVerdict, behind_s: number) =>
-  planned(verdict, { app, topology: { stores: [bucket(behind_s)] } });
+  buildPlanAndFacts(verdict, { app, topology: { stores: [bucket(behind_s)] } });
 const move = (verdict: HomeVerdict, events: Parameters<typeof approvedOperation>[0] = []) =>
-  approvedOperation(events, plannedWith(verdict, 10), termsWith(app));
-const answered = timed({ type: 'home-observed', by: 'x', data: { verdict: 'healthy', says: '' } }, 90);
+  approvedOperation(events, plannedWith(verdict, 10), buildTerms(app));
+const answered = eventAt({ type: 'home-observed', by: 'x', data: { verdict: 'healthy', says: '' } }, 90);
 
 /** Nothing answers at the end of the operation, at home or elsewhere. */
 async function reportInSilence(operation: Operation) {
   const calls = fakeAws();
-  net.resolve = () => ['203.0.113.1'];
-  net.ask = () => new Error('ETIMEDOUT');
-  connect();
-  return { loss: (await observeStoreLoss(operation, app, Date.now()))?.[0], calls: namesOf(calls) };
+  fakeNetwork.resolve = () => ['203.0.113.1'];
+  fakeNetwork.ask = () => new Error('ETIMEDOUT');
+  stubNetwork();
+  return { loss: (await observeStoreLoss(operation, app, Date.now()))?.[0], calls: listCallNames(calls) };
 }
 const judge = (operation: Operation, behind_s: number, isLeftLost: boolean, after_s = 300) =>
-  assessStoreLoss(operation, app.data, [bucket(behind_s)], isLeftLost, Date.parse(later(after_s)))[0]?.rpo_s;
+  assessStoreLoss(operation, app.data, [bucket(behind_s)], isLeftLost, Date.parse(timeAt(after_s)))[0]?.rpo_s;
 
 describe('the loss of a bucket', () => {
   test('a bucket loses nothing in a planned move while home keeps replicating', () => {
@@ -71,28 +80,32 @@ describe('the loss of a bucket', () => {
   test('keeps the plan’s replication faults when the home bucket can no longer be read', () => {
     const copied = wellCopied('files-use1', 'files-usw2');
     const stores = [known({ ...copied, usesKms: known(true) })];
-    const operation = approvedOperation([], planned('healthy', { app, topology: { stores } }), termsWith(app));
+    const operation = approvedOperation(
+      [],
+      buildPlanAndFacts('healthy', { app, topology: { stores } }),
+      buildTerms(app),
+    );
     const unread = { ...copied, rules: unknown('silent'), usesKms: unknown('silent'), failedCopies: unknown('silent') };
-    expect(assessStoreLoss(operation, app.data, [known(unread)], true, Date.parse(later(300)))).toMatchObject([
+    expect(assessStoreLoss(operation, app.data, [known(unread)], true, Date.parse(timeAt(300)))).toMatchObject([
       { loss: 'not-measured', faults: [{ kind: 'kms' }] },
     ]);
   });
   test.each<[string, HomeVerdict, number, Topology['since'], string]>([
     ['no lag, and no watch', 'lost', 0, undefined, 'not-measured'],
-    ['no lag, and an outage that may be old', 'lost', 0, { homeLost: later(-60) }, 'not-measured'],
-    ['no lag, and a recent outage', 'lost', 0, { homeLost: later(-60), wasHomeServingRecently: true }, 'up-to'],
+    ['no lag, and an outage that may be old', 'lost', 0, { homeLost: timeAt(-60) }, 'not-measured'],
+    ['no lag, and a recent outage', 'lost', 0, { homeLost: timeAt(-60), wasHomeServingRecently: true }, 'up-to'],
     ['a lag from before the loss, and no watch', 'lost', 10, undefined, 'up-to'],
   ])('a plan classifies a bucket’s data loss given %s', (_, verdict, behind_s, since, loss) => {
-    const { facts } = planned(verdict, { app, topology: { stores: [bucket(behind_s)], since } });
+    const { facts } = buildPlanAndFacts(verdict, { app, topology: { stores: [bucket(behind_s)], since } });
     expect(facts.data?.[0]?.loss).toBe(loss);
   });
   test('a forced move reports a bucket loss although home is reachable', () => {
     expect(judge(move('lost'), 10, false)).toBe(70);
   });
   test('a bucket’s loss is not measured when await-sync was skipped', () => {
-    expect(judge(move('healthy', [ended('await-sync', 90, 'skipped')]), 10, false)).toBeNull();
-    expect(judge(move('healthy', [ended('await-sync', 90, 'skipped')]), 600, true)).toBeNull();
-    expect(judge(move('healthy', [ended('await-sync', 90)]), 10, false)).toBe(0);
+    expect(judge(move('healthy', [stepDone('await-sync', 90, 'skipped')]), 10, false)).toBeNull();
+    expect(judge(move('healthy', [stepDone('await-sync', 90, 'skipped')]), 600, true)).toBeNull();
+    expect(judge(move('healthy', [stepDone('await-sync', 90)]), 10, false)).toBe(0);
   });
   test('the loss report checks home again after a planned promote but not a failback', async () => {
     const promote = move('healthy');
@@ -118,7 +131,7 @@ describe('the loss of a bucket', () => {
     expect((await reportInSilence({ ...first, rounds, plan, facts })).loss?.rpo_s).toBe(360);
   });
   test('reports no store loss when muster.yaml names no data store', async () => {
-    expect(await observeStoreLoss(approvedOperation(), shop(), 0)).toBeUndefined();
+    expect(await observeStoreLoss(approvedOperation(), getShop(), 0)).toBeUndefined();
   });
 });
 
@@ -145,15 +158,15 @@ describe('the loss of the whole application', () => {
 });
 
 describe('a failover', () => {
-  const failed = { by: 'failover', copiedUntil: later(-57), why: '' } as const;
-  const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
+  const failed = { by: 'failover', copiedUntil: timeAt(-57), why: '' } as const;
+  const silent = stepDone('preflight', 70, 'done', { home: 'silent', silentSince: timeAt(3) });
   test('a failover loses the writes between the last replication and home’s outage', () => {
     expect(computeLargestLoss(move('lost', [silent]), failed, 'silent', undefined).rpo_s).toBe(60);
   });
   test.each([
     ['answers at the end', [silent], 'answered', failed],
     ['answered in between', [silent, answered], 'silent', failed],
-    ['sent data after it fell silent', [silent], 'silent', { ...failed, copiedUntil: later(30) }],
+    ['sent data after it fell silent', [silent], 'silent', { ...failed, copiedUntil: timeAt(30) }],
   ] as const)('a failover’s data loss is unbounded if home %s', (_, events, home, database) => {
     expect(computeLargestLoss(move('lost', events), database, home, undefined)).toMatchObject({
       rpo_s: null,
@@ -161,21 +174,21 @@ describe('a failover', () => {
     });
   });
   const before = 'up to 1 min before us-east-1 was lost, and what it';
-  const woke = `${before} took after it woke (seen at ${later(90).slice(11, 16)} UTC)`;
+  const woke = `${before} took after it woke (seen at ${timeAt(90).slice(11, 16)} UTC)`;
   test.each([
     ['woke', [silent, answered], failed, woke],
     ['was not seen to wake before the end', [silent], failed, `${before} may have taken since`],
     [
       'sent data',
       [silent],
-      { ...failed, copiedUntil: later(30) },
+      { ...failed, copiedUntil: timeAt(30) },
       'us-east-1 was alive, and was not seen to stop writing',
     ],
   ] as const)('explains the unbounded data loss when an unreachable home %s', (_, events, database, words) => {
     expect(computeLargestLoss(move('lost', events), database, 'answered', undefined).how).toBe(`not bounded: ${words}`);
   });
   test('counts a recovered home’s writes as lost until it was fenced', () => {
-    const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 600);
+    const fenced = eventAt({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 600);
     const lost = move('lost', [silent, answered, fenced]);
     const operation = { ...lost, facts: { ...lost.facts, writesAcross: null } };
     expect(computeLargestLoss(operation, failed, 'answered', undefined)).toMatchObject({
@@ -187,12 +200,12 @@ describe('a failover', () => {
   });
   test('the report says when home was stopped if it later became unreachable', () => {
     const seen = (fence: 'fenced' | 'draining' | 'unreachable', seconds: number) =>
-      timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, seconds);
+      eventAt({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, seconds);
     const report = (...events: ReturnType<typeof seen>[]) =>
       computeLargestLoss(move('lost', events), failed, 'not-asked', undefined);
     expect(report(seen('fenced', 200), seen('unreachable', 400))).toMatchObject({
       rpo_s: null,
-      how: expect.stringContaining(`was stopped at ${later(200).slice(11, 16)} UTC, and then fell silent`),
+      how: expect.stringContaining(`was stopped at ${timeAt(200).slice(11, 16)} UTC, and then fell silent`),
     });
     expect(report(seen('fenced', 200), seen('draining', 300), seen('unreachable', 400)).how).toContain('was alive');
   });
@@ -207,20 +220,20 @@ describe('a failover', () => {
   });
   test('a failover that replaced a switchover dates home’s outage from its own plan', () => {
     const { plan, facts } = plannedWith('lost', 10);
-    const begun = move('healthy', [ended('preflight', 70, 'done', { home: 'not-asked', silentSince: null })]);
-    const lostRegion = { region: HOME, since: later(190) };
+    const begun = move('healthy', [stepDone('preflight', 70, 'done', { home: 'not-asked', silentSince: null })]);
+    const lostRegion = { region: HOME, since: timeAt(190) };
     expect(findConfirmedHomeSilentSince({ ...begun, lostRegion })).toBeUndefined();
     expect(
-      findConfirmedHomeSilentSince({ ...begun, lostRegion, plan, facts: { ...facts, observedAt: later(200) } }),
-    ).toBe(later(203));
+      findConfirmedHomeSilentSince({ ...begun, lostRegion, plan, facts: { ...facts, observedAt: timeAt(200) } }),
+    ).toBe(timeAt(203));
   });
 });
 
 test('a planned move reports no zero loss after users have reached the old database', () => {
   const seen = { canWrite: 'all', regions: [HOME], routedTo: [HOME], writer: STANDBY } as const;
   const users = [
-    { ...seen, at: later(120), isLossGrowing: true },
-    { ...seen, at: later(300) },
+    { ...seen, at: timeAt(120), isLossGrowing: true },
+    { ...seen, at: timeAt(300) },
   ] as const;
   const promotion = { by: 'switchover', copiedUntil: null } as Parameters<typeof computeLargestLoss>[1];
   expect(computeLargestLoss({ ...move('healthy'), users }, promotion, 'answered', undefined)).toMatchObject({

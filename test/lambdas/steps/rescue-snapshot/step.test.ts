@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { rescueSnapshot } from '../../../../lambdas/steps/rescue-snapshot/step.ts';
-import { looking } from '../observe-context.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 test('without a rescue snapshot, says how long the search continues after home recovers', () => {
-  const { context } = looking('rescue-snapshot', 120);
+  const { context } = buildObserveContext('rescue-snapshot', 120);
   expect(
     rescueSnapshot.decide({ snapshots: [], homeLastWriterAt: undefined }, { ...context, elapsed_s: 120 }),
   ).toMatchObject({

@@ -13,16 +13,16 @@ import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
 import { createEcsTaskClient } from '../../../../lambdas/compute/ecs/tasks.ts';
 import { chooseTasksToStop } from '../../../../lambdas/steps/restart-tasks/pace.ts';
 import { decideRestart } from '../../../../lambdas/steps/restart-tasks/step.ts';
-import { later, shop } from '../../../core/fixture.ts';
+import { getShop, timeAt } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
-import { contextOf, ended } from '../fixture.ts';
+import { buildStepContext, stepDone } from '../fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const WEB = shop().services[0] as ServiceOfKind<'ecs'>;
+const WEB = getShop().services[0] as ServiceOfKind<'ecs'>;
 const PROMOTED_S = 90;
-const BLUE = { id: 'blue', status: 'ACTIVE', createdAt: new Date(later(0)) };
-const GREEN = { id: 'green', status: 'PRIMARY', createdAt: new Date(later(100)) };
+const BLUE = { id: 'blue', status: 'ACTIVE', createdAt: new Date(timeAt(0)) };
+const GREEN = { id: 'green', status: 'PRIMARY', createdAt: new Date(timeAt(100)) };
 const BLUE_GREEN = { strategy: 'BLUE_GREEN', bakeTimeInMinutes: 5 } as const;
 
 interface Situation {
@@ -52,7 +52,7 @@ function observe({ service, task, oldCount = 6, newCount = 6, unhealthyCount = 0
         desiredStatus: 'RUNNING',
         lastStatus: 'RUNNING',
         startedBy: nth < oldCount ? BLUE.id : GREEN.id,
-        startedAt: new Date(later(nth < oldCount ? 10 : 130)),
+        startedAt: new Date(timeAt(nth < oldCount ? 10 : 130)),
         attachments: [{ details: [{ name: 'privateIPv4Address', value }] }],
         ...task,
       })),
@@ -71,9 +71,9 @@ function observe({ service, task, oldCount = 6, newCount = 6, unhealthyCount = 0
   ).observe();
 }
 
-const CONTEXT = contextOf('restart-tasks', 150, {
-  events: [ended('promote-database', PROMOTED_S)],
-  app: { ...shop(), restartTasks: true, services: [WEB] },
+const CONTEXT = buildStepContext('restart-tasks', 150, {
+  events: [stepDone('promote-database', PROMOTED_S)],
+  app: { ...getShop(), restartTasks: true, services: [WEB] },
 });
 
 async function decide(situation: Situation): Promise<string> {
@@ -158,7 +158,7 @@ describe('the pace of a service with 20 tasks in a task set', () => {
     ['it has grown to 90', 20, { service: buildTaskSets(90), oldCount: 89 }],
   ])('if %s, Muster stops %i', async (_, count, situation) => {
     const observation = await observe({ service: buildTaskSets(20), oldCount: 19, newCount: 1, ...situation });
-    const progress = { promotedAt_ms: Date.parse(later(PROMOTED_S)), awaitedCount: 4, stoppedArns: ['first'] };
+    const progress = { promotedAt_ms: Date.parse(timeAt(PROMOTED_S)), awaitedCount: 4, stoppedArns: ['first'] };
     expect(chooseTasksToStop(observation, progress)).toHaveLength(count);
   });
 });

@@ -7,19 +7,20 @@ import type { TasksObserved } from '../../../../lambdas/compute/client.ts';
 import { decideRestart, restartTasks } from '../../../../lambdas/steps/restart-tasks/step.ts';
 import { asGroup } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withDriver } from '../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
-import { config, later, planned, shop } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { actsIn, contextOf, ended, remembered } from '../fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, getShop, timeAt } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { buildStepContext, listActingEvents, listDecidedActs, stepDone } from '../fixture.ts';
 
-const on = shop(
-  config((raw) => {
+const on = getShop(
+  buildTestConfig((raw) => {
     raw.applications.shop['restartTasks'] = true;
   }),
 );
-const ms = (seconds: number): number => Date.parse(later(seconds));
+const ms = (seconds: number): number => Date.parse(timeAt(seconds));
 /** The database was moved by second 90. */
-const promoted = [ended('promote-database', 90)];
-const at = (seconds: number, events = promoted, app = on) => contextOf('restart-tasks', seconds, { events, app });
+const promoted = [stepDone('promote-database', 90)];
+const at = (seconds: number, events = promoted, app = on) =>
+  buildStepContext('restart-tasks', seconds, { events, app });
 const tasks = (starts: readonly (number | undefined)[], change: Partial<TasksObserved> = {}): TasksObserved => ({
   controller: 'ECS',
   deployedAt_ms: ms(-100_000),
@@ -35,16 +36,16 @@ const web = (starts: readonly (number | undefined)[], change: Partial<TasksObser
 const fresh = [95, 95, 95, 95, 95, 95];
 const old = [10, 20, 20, 20, 20, 20];
 const orders = known(tasks([95, 95, 95]));
-const REPLACE: Act = { kind: 'replace-tasks', service: 'web', region: 'us-west-2', startedBefore: later(90) };
+const REPLACE: Act = { kind: 'replace-tasks', service: 'web', region: 'us-west-2', startedBefore: timeAt(90) };
 const stop = (task: string): Act => ({ kind: 'stop-task', service: 'web', region: 'us-west-2', task });
 
 describe('cases that need no restart', () => {
   const nothing = (events: typeof promoted, app = on, seen = [web(old), orders]) =>
     expect(decideRestart(seen, at(100, events, app))).toMatchObject({ do: 'done', outcome: 'not-needed' });
   test('restart-tasks is off by default', () =>
-    expect(restartTasks.definition.describe(planned().plan, shop())).toMatchObject({ applies: false }));
+    expect(restartTasks.definition.describe(buildPlanAndFacts().plan, getShop())).toMatchObject({ applies: false }));
   test.each([
-    ['there was no database to move', [ended('promote-database', 90, 'not-needed')]],
+    ['there was no database to move', [stepDone('promote-database', 90, 'not-needed')]],
     ['the database has not been moved', []],
   ])('restarts no tasks when %s', (_, events) => nothing(events));
   test('restarts nothing when no task is older than the promotion', () => nothing(promoted, on, [web(fresh), orders]));
@@ -53,26 +54,26 @@ describe('cases that need no restart', () => {
 
 describe('tasks that are older than the promotion', () => {
   const first = decideRestart([web(old), orders], at(100));
-  const events = [...promoted, ...remembered('restart-tasks', first, 100)];
+  const events = [...promoted, ...listActingEvents('restart-tasks', first, 100)];
   test('redeploys only the services with tasks older than the promotion', () => {
-    expect(actsIn(first)).toEqual([REPLACE]);
-    expect(actsIn(decideRestart([web([95, 95, 95, 95, 95, 89]), orders], at(100)))).toEqual([REPLACE]);
+    expect(listDecidedActs(first)).toEqual([REPLACE]);
+    expect(listDecidedActs(decideRestart([web([95, 95, 95, 95, 95, 89]), orders], at(100)))).toEqual([REPLACE]);
   });
   test('replaces old tasks when the database was promoted outside Muster', () => {
-    const adopted = [ended('promote-database', 90, 'adopted')];
-    expect(actsIn(decideRestart([web(old), orders], at(100, adopted)))).toEqual([REPLACE]);
+    const adopted = [stepDone('promote-database', 90, 'adopted')];
+    expect(listDecidedActs(decideRestart([web(old), orders], at(100, adopted)))).toEqual([REPLACE]);
   });
   test('waits while the deployment replaces the old tasks', () => {
     expect(decideRestart([web([...old, 101, 102], { deployedAt_ms: ms(100) }), orders], at(130, events))).toEqual({
       do: 'wait',
-      why: naming('web: 6', '8 of 6'),
+      why: textContaining('web: 6', '8 of 6'),
     });
   });
   test('does not redeploy again before the first deployment can appear in ECS', () => {
     expect(decideRestart([web(old), orders], at(105, events)).do).toBe('wait');
   });
   test('redeploys again when the first deployment was never created', () => {
-    expect(actsIn(decideRestart([web(old), orders], at(111, events)))).toEqual([REPLACE]);
+    expect(listDecidedActs(decideRestart([web(old), orders], at(111, events)))).toEqual([REPLACE]);
   });
   test('waits for an existing deployment that began after the promotion', () => {
     expect(decideRestart([web(old, { deployedAt_ms: ms(92) }), orders], at(100)).do).toBe('wait');
@@ -92,9 +93,9 @@ describe('a service that CodeDeploy deploys', () => {
     orders,
   ];
   const first = decideRestart(codeDeploy(old), at(100));
-  const events = [...promoted, ...remembered('restart-tasks', first, 100)];
+  const events = [...promoted, ...listActingEvents('restart-tasks', first, 100)];
   test('stops only the oldest task of a CodeDeploy service first', () => {
-    expect(actsIn(first)).toEqual([stop('task-0')]);
+    expect(listDecidedActs(first)).toEqual([stop('task-0')]);
   });
   test('stops the next old task only after the replacement is running', () => {
     const left = [20, 20, 20, 20, 20].map((start, index) => ({ arn: `task-${index + 1}`, start }));
@@ -109,7 +110,7 @@ describe('a service that CodeDeploy deploys', () => {
       orders,
     ];
     expect(decideRestart(seen([undefined]), at(120, events)).do).toBe('wait');
-    expect(actsIn(decideRestart(seen([115]), at(120, events)))).toEqual([stop('task-1')]);
+    expect(listDecidedActs(decideRestart(seen([115]), at(120, events)))).toEqual([stop('task-1')]);
   });
   test('finishes when all tasks of a CodeDeploy service are newer than the promotion', () => {
     expect(decideRestart(codeDeploy(fresh), at(400, events))).toMatchObject({ do: 'done', outcome: 'done' });
@@ -119,7 +120,7 @@ describe('a service that CodeDeploy deploys', () => {
 test('restart-tasks waits while a service cannot be read', () => {
   expect(decideRestart([unknown('silent'), orders], at(100))).toEqual({
     do: 'wait',
-    why: naming('web', 'silent'),
+    why: textContaining('web', 'silent'),
   });
 });
 
@@ -132,7 +133,7 @@ describe.each<[string, (service: ServiceConfig) => ServiceConfig]>([
 
   test('`restartTasks` causes a configuration warning for each service that cannot be restarted', () => {
     const listWarnings = (isOn: boolean) =>
-      findConfigWarnings({ ...config(), applications: { shop: { ...app, restartTasks: isOn } } })
+      findConfigWarnings({ ...buildTestConfig(), applications: { shop: { ...app, restartTasks: isOn } } })
         .filter(({ path }) => path.at(-1) === 'restartTasks')
         .map(({ fix }) => fix);
     expect(listWarnings(true)).toEqual(['web', 'orders'].map((name) => expect.stringContaining(`${noun} of ${name}`)));
@@ -141,7 +142,7 @@ describe.each<[string, (service: ServiceConfig) => ServiceConfig]>([
 
   test('the plan and the step result name the services that cannot be restarted', () => {
     const note = expect.stringContaining('cannot restart web, orders:');
-    expect(restartTasks.definition.describe(planned().plan, app)).toMatchObject({ applies: true, note });
+    expect(restartTasks.definition.describe(buildPlanAndFacts().plan, app)).toMatchObject({ applies: true, note });
     expect(decideRestart([], at(100, promoted, app))).toMatchObject({ outcome: 'unconfirmed', detail: note });
     const mixed = { ...on, services: [...on.services.slice(0, 1), ...app.services.slice(1)] };
     expect(decideRestart([web(old)], at(100, promoted, mixed))).toMatchObject({ do: 'change' });

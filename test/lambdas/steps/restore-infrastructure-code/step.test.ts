@@ -5,12 +5,12 @@ import {
   type CodePlanObservation,
   decideCodeRestore,
 } from '../../../../lambdas/steps/restore-infrastructure-code/step.ts';
-import { later, shop } from '../../../core/fixture.ts';
-import { contextOf } from '../fixture.ts';
+import { getShop, timeAt } from '../../../core/fixture.ts';
+import { buildStepContext } from '../fixture.ts';
 
 const built = (more: Partial<BuildObserved> = {}): BuildObserved => ({
   id: 'shop-plan:1',
-  startedAt: later(110),
+  startedAt: timeAt(110),
   status: 'SUCCEEDED',
   isComplete: true,
   phase: 'COMPLETED',
@@ -31,7 +31,7 @@ const STATE = {
   step: 'restore-infrastructure-code',
   status: 'running',
   region: 'us-east-1',
-  startedAt: later(100),
+  startedAt: timeAt(100),
   endedAt: undefined,
   outcome: undefined,
   detail: '',
@@ -45,10 +45,10 @@ const STATE = {
 } as const;
 /** After a failback, whose plan leads home; `resumedAt`: when people said Retry. */
 function decide(list: readonly CodePlanObservation[], resumedAt?: string) {
-  const { operation } = contextOf('restore-infrastructure-code', 200);
+  const { operation } = buildStepContext('restore-infrastructure-code', 200);
   const { plan } = operation;
   return decideCodeRestore(list, {
-    configuredApp: shop(),
+    configuredApp: getShop(),
     operation: { ...operation, plan: { ...plan, from: plan.to, to: plan.from } },
     state: { ...STATE, resumedAt },
   });
@@ -88,12 +88,12 @@ describe('infrastructure plan builds', () => {
   });
   test('Retry reruns only the Terraform plans that did not pass', () => {
     const passed = { ...seen([built()]), project: 'other' };
-    expect(decide([seen([failed]), passed], later(150))).toMatchObject({
+    expect(decide([seen([failed]), passed], timeAt(150))).toMatchObject({
       do: 'change',
       changes: [{ action: { project: 'shop-plan', attempt: 2 } }],
     });
-    const second = built({ startedAt: later(160) });
-    expect(decide([seen([second, failed]), passed], later(150))).toMatchObject({ do: 'done' });
+    const second = built({ startedAt: timeAt(160) });
+    expect(decide([seen([second, failed]), passed], timeAt(150))).toMatchObject({ do: 'done' });
   });
 });
 
@@ -102,5 +102,5 @@ test('asks for manual confirmation when no infrastructure plan is configured', (
     do: 'pause',
     why: expect.stringContaining('active_region: us-west-2 → us-east-1'),
   });
-  expect(decide([], later(150))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
+  expect(decide([], timeAt(150))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
 });

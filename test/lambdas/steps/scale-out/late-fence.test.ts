@@ -3,45 +3,59 @@ import { known } from '../../../../core/base/observed.ts';
 import type { FenceObservation } from '../../../../core/engine/fence/observation.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { scaleOutWithLateFence } from '../../../../lambdas/steps/scale-out/late-fence.ts';
-import { config, HOME, later, planned, STANDBY, service, shop, termsWith } from '../../../core/fixture.ts';
-import { actsIn, contextOf, ended, remembered } from '../fixture.ts';
+import {
+  buildPlanAndFacts,
+  buildTerms,
+  buildTestConfig,
+  getShop,
+  HOME,
+  observedService,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { buildStepContext, listActingEvents, listDecidedActs, stepDone } from '../fixture.ts';
 
 /** `orders` is a worker service. */
-const app = shop(
-  config((raw) => {
+const app = getShop(
+  buildTestConfig((raw) => {
     Object.assign((raw.applications.shop['services'] as object[])[1] ?? {}, { worker: true });
   }),
 );
-const from = planned('healthy', { app });
+const from = buildPlanAndFacts('healthy', { app });
 const idle = { region: STANDBY, min: 0, desired: 0, running: 0, healthy: 0 };
-const services = [known(service({ ...idle, name: 'web' })), known(service({ ...idle, name: 'orders' }))];
+const services = [
+  known(observedService({ ...idle, name: 'web' })),
+  known(observedService({ ...idle, name: 'orders' })),
+];
 type HomeWorker = FenceObservation['services'][number];
 const atHome = (desired: number, running: number): HomeWorker => ({
   ok: true,
-  value: service({ region: HOME, name: 'orders', min: desired, desired, running }),
+  value: observedService({ region: HOME, name: 'orders', min: desired, desired, running }),
 });
 const silent = { ok: false, failure: { kind: 'silent', text: 'no answer' } } as const;
 
 function decide(
   homeWorker: HomeWorker,
-  { isHomeLost = false, seconds = 150, events = [] as ReturnType<typeof remembered> } = {},
+  { isHomeLost = false, seconds = 150, events = [] as ReturnType<typeof listActingEvents> } = {},
 ) {
-  const context = contextOf('scale-out', seconds, {
+  const context = buildStepContext('scale-out', seconds, {
     from,
     app,
-    events: [ended('fence', 100, 'unconfirmed', { fence: 'unreachable' }), ...events],
+    events: [stepDone('fence', 100, 'unconfirmed', { fence: 'unreachable' }), ...events],
   });
-  const lostRegion = isHomeLost ? { region: HOME, since: later(80) } : undefined;
+  const lostRegion = isHomeLost ? { region: HOME, since: timeAt(80) } : undefined;
   const operation = {
     ...context.operation,
-    request: { ...context.operation.request, terms: termsWith(app) },
+    request: { ...context.operation.request, terms: buildTerms(app) },
     lostRegion,
   };
   const homeFence = { listeners: [], services: [homeWorker], workers: [] };
   return scaleOutWithLateFence.decide({ services, homeFence }, { ...context, operation } as StepContext);
 }
 const listTargets = (decision: ReturnType<typeof decide>) =>
-  actsIn(decision).map((act) => (act.kind === 'set-capacity' ? `${act.service.name} in ${act.region}` : act.kind));
+  listDecidedActs(decision).map((act) =>
+    act.kind === 'set-capacity' ? `${act.service.name} in ${act.region}` : act.kind,
+  );
 
 describe('scale-out after an unconfirmed fence', () => {
   test.each([false, true])(
@@ -61,7 +75,7 @@ describe('scale-out after an unconfirmed fence', () => {
   });
 
   test('waits for a lost home’s draining workers only until the fence’s time limit', () => {
-    const events = remembered('scale-out', decide(atHome(3, 3)), 150);
+    const events = listActingEvents('scale-out', decide(atHome(3, 3)), 150);
     const startsWorker = (seconds: number, isHomeLost: boolean) =>
       listTargets(decide(atHome(0, 1), { isHomeLost, seconds, events })).includes(`orders in ${STANDBY}`);
     expect([startsWorker(200, true), startsWorker(300, true), startsWorker(300, false)]).toEqual([false, true, false]);

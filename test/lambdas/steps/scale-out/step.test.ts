@@ -6,57 +6,66 @@ import type { UsersObserved } from '../../../../core/plan/placement/users.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { prewarm } from '../../../../lambdas/steps/prewarm/step.ts';
 import { scaleOut } from '../../../../lambdas/steps/scale-out/step.ts';
-import { setCapacity } from '../../../core/acts.ts';
-import { config, HOME, later, planned, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { noReturn } from '../../reconciler/operations.ts';
-import { acted, actsIn, contextOf, ended, remembered } from '../fixture.ts';
+import { capacityAct } from '../../../core/acts.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  eventAt,
+  getShop,
+  HOME,
+  observedService,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { noReturnAt } from '../../reconciler/operations.ts';
+import { buildStepContext, listActingEvents, listDecidedActs, stepActing, stepDone } from '../fixture.ts';
 
 const WEB: CapacityConfig = { min: 6, desired: 6, max: 24 };
 const ORDERS: CapacityConfig = { min: 3, desired: 3, max: 12 };
-type Options = Parameters<typeof contextOf>[2];
+type Options = Parameters<typeof buildStepContext>[2];
 const decide = (
   step: typeof scaleOut | typeof prewarm,
   seen: readonly Observed<ServiceObserved>[],
   options: Options = {},
   seconds = 100,
 ) => {
-  const context = { ...contextOf(step.definition.id, seconds, options) } as StepContext;
+  const context = { ...buildStepContext(step.definition.id, seconds, options) } as StepContext;
   return step === prewarm ? prewarm.decide({ services: seen }, context) : scaleOut.decide(seen, context);
 };
 
-const web = (change: Partial<ServiceObserved> = {}) => known(service(change));
+const web = (change: Partial<ServiceObserved> = {}) => known(observedService(change));
 const orders = (change: Partial<ServiceObserved> = {}) =>
-  known(service({ name: 'orders', healthy: undefined, ...change }));
+  known(observedService({ name: 'orders', healthy: undefined, ...change }));
 const webUp = web({ ...WEB, running: 6, healthy: 6 });
 const ordersUp = orders({ ...ORDERS, running: 3 });
 
 describe('scale-out', () => {
   const first = decide(scaleOut, [web(), orders({ min: 0, desired: 0 })]);
   test('raises every service’s desired and minimum count to the planned count', () => {
-    expect(actsIn(first)).toEqual([
-      setCapacity('ecs web', 'us-west-2', [6, 6, 24]),
-      setCapacity('ecs orders', 'us-west-2', [3, 3, 12]),
+    expect(listDecidedActs(first)).toEqual([
+      capacityAct('ecs web', 'us-west-2', [6, 6, 24]),
+      capacityAct('ecs orders', 'us-west-2', [3, 3, 12]),
     ]);
   });
   test('uses the approved capacity when muster.yaml has changed since the approval', () => {
-    const app = shop(
-      config((raw) => {
+    const app = getShop(
+      buildTestConfig((raw) => {
         Object.assign((raw.applications.shop['services'] as object[])[0] ?? {}, {
           active: { min: 9, desired: 9, max: 9 },
         });
       }),
     );
-    expect(actsIn(decide(scaleOut, [web(), ordersUp], { app, from: planned() }))).toEqual([
-      setCapacity('ecs web', 'us-west-2', [6, 6, 24]),
+    expect(listDecidedActs(decide(scaleOut, [web(), ordersUp], { app, from: buildPlanAndFacts() }))).toEqual([
+      capacityAct('ecs web', 'us-west-2', [6, 6, 24]),
     ]);
   });
   test('scales the other services and then pauses when one service was deleted', () => {
     const gone = unknown('it is INACTIVE', 'NotFound');
-    expect(actsIn(decide(scaleOut, [gone, orders()]))).toHaveLength(1);
+    expect(listDecidedActs(decide(scaleOut, [gone, orders()]))).toHaveLength(1);
     expect(decide(scaleOut, [gone, ordersUp])).toMatchObject({
       do: 'pause',
-      why: naming('web'),
+      why: textContaining('web'),
     });
   });
   test.each([
@@ -72,21 +81,23 @@ describe('scale-out', () => {
     for (const late of [orders({ ...ORDERS, running: 0 }), unknown('it is INACTIVE', 'NotFound')]) {
       const marked = { ...late, isOfFurtherEntrance: true };
       expect(decide(scaleOut, [webUp, late]).do).not.toBe('done');
-      expect(decide(scaleOut, [webUp, marked])).toMatchObject({ do: 'done', detail: naming('orders') });
+      expect(decide(scaleOut, [webUp, marked])).toMatchObject({ do: 'done', detail: textContaining('orders') });
     }
   });
   test('gives up setting the count of a further entrance’s service after some seconds', () => {
     const marked = { ...orders({ min: 0, desired: 0 }), isOfFurtherEntrance: true };
     const tried = decide(scaleOut, [webUp, marked]);
     expect(tried).toMatchObject({ changes: [{ action: { mayFail: true } }] });
-    expect(decide(scaleOut, [webUp, marked], { events: remembered('scale-out', tried, 100) }, 111).do).toBe('done');
+    expect(decide(scaleOut, [webUp, marked], { events: listActingEvents('scale-out', tried, 100) }, 111).do).toBe(
+      'done',
+    );
   });
   test('scales the other services while one service cannot be read', () => {
-    expect(actsIn(decide(scaleOut, [unknown('silent'), orders()]))).toHaveLength(1);
+    expect(listDecidedActs(decide(scaleOut, [unknown('silent'), orders()]))).toHaveLength(1);
     expect(decide(scaleOut, [unknown('silent'), ordersUp])).toEqual({
       do: 'wait',
       isStalled: true,
-      why: naming('web', 'silent'),
+      why: textContaining('web', 'silent'),
     });
   });
   test.each([
@@ -102,11 +113,11 @@ describe('scale-out', () => {
   ] as const)(
     'with %i idle tasks and a %s home, a lack of healthy targets is a stall: %s',
     (desired, verdict, isStalled) => {
-      const services = shop().services.map((one) => ({ ...one, idle: { ...one.idle, min: 0, desired } }));
-      const app = { ...shop(), services };
+      const services = getShop().services.map((one) => ({ ...one, idle: { ...one.idle, min: 0, desired } }));
+      const app = { ...getShop(), services };
       const seen = [web({ ...WEB, running: 6, healthy: 0 }), orders({ ...ORDERS, running: 0 })];
 
-      const decision = decide(scaleOut, seen, { app, from: planned(verdict, { app }) });
+      const decision = decide(scaleOut, seen, { app, from: buildPlanAndFacts(verdict, { app }) });
 
       expect([decision.do, 'isStalled' in decision]).toEqual(['wait', isStalled]);
     },
@@ -115,10 +126,10 @@ describe('scale-out', () => {
     const nearly = web({ ...WEB, running: 5, healthy: 5 });
     expect(decide(scaleOut, [nearly, ordersUp])).toMatchObject({
       do: 'done',
-      detail: naming('web: 5', 'orders 3', '5 of 6'),
+      detail: textContaining('web: 5', 'orders 3', '5 of 6'),
     });
-    const all = shop(
-      config((raw) => {
+    const all = getShop(
+      buildTestConfig((raw) => {
         raw.applications.shop['enough_percent'] = 100;
       }),
     );
@@ -134,76 +145,83 @@ describe('scale-out', () => {
     });
   });
   test('scale-out ends as `done` if Muster raised the capacity, otherwise as `adopted`', () => {
-    const events = remembered('scale-out', first, 100);
+    const events = listActingEvents('scale-out', first, 100);
     expect(decide(scaleOut, [webUp, ordersUp], { events })).toMatchObject({ outcome: 'done' });
     expect(decide(scaleOut, [webUp, ordersUp])).toMatchObject({ outcome: 'adopted' });
-    const warmed = [acted('prewarm', setCapacity('ecs web', 'us-west-2', [6, 6, 24]), 10)];
+    const warmed = [stepActing('prewarm', capacityAct('ecs web', 'us-west-2', [6, 6, 24]), 10)];
     expect(decide(scaleOut, [webUp, ordersUp], { events: warmed })).toMatchObject({ outcome: 'done' });
   });
   test('scale-out finishes and reports scaling bounds that it could not set', () => {
     const untold = { min: undefined, max: undefined, unreadParts: { bounds: 'no answer' } };
-    expect(actsIn(decide(scaleOut, [web(untold), ordersUp]))).toEqual([
-      setCapacity('ecs web', 'us-west-2', [undefined, 6, undefined]),
+    expect(listDecidedActs(decide(scaleOut, [web(untold), ordersUp]))).toEqual([
+      capacityAct('ecs web', 'us-west-2', [undefined, 6, undefined]),
     ]);
     const bounds = ['web (no answer)'];
     const up = web({ ...WEB, running: 6, healthy: 6, ...untold });
-    expect(decide(scaleOut, [up, ordersUp])).toMatchObject({ do: 'done', detail: naming(...bounds), data: { bounds } });
+    expect(decide(scaleOut, [up, ordersUp])).toMatchObject({
+      do: 'done',
+      detail: textContaining(...bounds),
+      data: { bounds },
+    });
     // AWS accepted the count, and refused the bounds.
     const low = web({ ...WEB, min: 1, running: 6, healthy: 6 });
     const tried = decide(scaleOut, [low, ordersUp]);
-    expect(actsIn(tried)).toHaveLength(1);
-    const events = remembered('scale-out', tried, 100);
+    expect(listDecidedActs(tried)).toHaveLength(1);
+    const events = listActingEvents('scale-out', tried, 100);
     expect(decide(scaleOut, [low, ordersUp], { events })).toMatchObject({
       do: 'done',
-      data: { bounds: [naming('web')] },
+      data: { bounds: [textContaining('web')] },
     });
   });
   test('relies on running task counts after 90 seconds without target health', () => {
     const up = web({ ...WEB, running: 6, healthy: undefined, unreadParts: { health: 'no answer' } });
-    expect(decide(scaleOut, [up, ordersUp], {}, 189)).toMatchObject({ do: 'wait', why: naming('web', 'no answer') });
+    expect(decide(scaleOut, [up, ordersUp], {}, 189)).toMatchObject({
+      do: 'wait',
+      why: textContaining('web', 'no answer'),
+    });
     expect(decide(scaleOut, [up, ordersUp], {}, 190)).toMatchObject({ do: 'done' });
   });
   test('scales a service up again when it was scaled down during the step', () => {
-    const events = remembered('scale-out', first, 100);
-    expect(actsIn(decide(scaleOut, [web(), ordersUp], { events }, 200))).toHaveLength(1);
+    const events = listActingEvents('scale-out', first, 100);
+    expect(listDecidedActs(decide(scaleOut, [web(), ordersUp], { events }, 200))).toHaveLength(1);
   });
 });
 
 describe('prewarm', () => {
   test('prewarm waits while a service cannot be read', () => {
-    expect(decide(prewarm, [unknown('no answer'), ordersUp])).toMatchObject({ do: 'wait', why: naming('web') });
+    expect(decide(prewarm, [unknown('no answer'), ordersUp])).toMatchObject({ do: 'wait', why: textContaining('web') });
   });
-  const begin = (app = shop()) => decide(prewarm, [web(), orders({ min: 0, desired: 0 })], { app });
+  const begin = (app = getShop()) => decide(prewarm, [web(), orders({ min: 0, desired: 0 })], { app });
   test('prewarm scales up the standby’s services', () => {
-    expect(actsIn(begin())).toHaveLength(2);
+    expect(listDecidedActs(begin())).toHaveLength(2);
   });
   test('prewarm starts nothing when the requester is not an approver', () => {
     expect(decide(prewarm, [web(), orders()], { by: 'dee' })).toMatchObject({ do: 'done', outcome: 'not-needed' });
   });
   test('prewarm never starts a worker service', () => {
-    const app = shop(
-      config((raw) => {
+    const app = getShop(
+      buildTestConfig((raw) => {
         Object.assign((raw.applications.shop['services'] as object[])[1] ?? {}, { worker: true });
       }),
     );
-    expect(actsIn(begin(app))).toEqual([setCapacity('ecs web', 'us-west-2', [6, 6, 24])]);
+    expect(listDecidedActs(begin(app))).toEqual([capacityAct('ecs web', 'us-west-2', [6, 6, 24])]);
     // The standby's worker starts after home's had its time to stop.
     const idle = [webUp, orders({ min: 0, desired: 0 })];
     expect(decide(scaleOut, idle, { app })).toMatchObject({ do: 'wait' });
-    const fenced = [ended('fence', 95, 'unconfirmed')];
-    expect(actsIn(decide(scaleOut, idle, { app, events: fenced }))).toHaveLength(1);
+    const fenced = [stepDone('fence', 95, 'unconfirmed')];
+    expect(listDecidedActs(decide(scaleOut, idle, { app, events: fenced }))).toHaveLength(1);
   });
   test('prewarm finishes without waiting for the tasks to start', () => {
-    const events = remembered('prewarm', begin(), 10);
+    const events = listActingEvents('prewarm', begin(), 10);
     expect(decide(prewarm, [web(), orders()], { events })).toMatchObject({ do: 'done', outcome: 'done' });
   });
   test('prewarm does not apply with `prewarm: false`', () => {
-    const app = shop(
-      config((raw) => {
+    const app = getShop(
+      buildTestConfig((raw) => {
         raw.applications.shop['prewarm'] = false;
       }),
     );
-    expect(prewarm.definition.describe(planned().plan, app)).toEqual({
+    expect(prewarm.definition.describe(buildPlanAndFacts().plan, app)).toEqual({
       applies: false,
       why: expect.any(String),
     });
@@ -212,12 +230,15 @@ describe('prewarm', () => {
 
 describe('a late scale-out beside a stale database', () => {
   const promote = (standalone: boolean) =>
-    ended('promote-database', 200, 'done', { by: 'detach', standalone, copiedUntil: null, why: '' });
+    stepDone('promote-database', 200, 'done', { by: 'detach', standalone, copiedUntil: null, why: '' });
   const observeUsers = (routedTo: string[], regions: string[] = []) => {
-    const data: UsersObserved = { at: later(210), canWrite: 'some', regions, routedTo, writer: STANDBY };
-    return timed({ type: 'users-observed', by: 'muster:reconciler', data }, 210);
+    const data: UsersObserved = { at: timeAt(210), canWrite: 'some', regions, routedTo, writer: STANDBY };
+    return eventAt({ type: 'users-observed', by: 'muster:reconciler', data }, 210);
   };
-  const fenced = timed({ type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'fenced', detail: '' } }, 220);
+  const fenced = eventAt(
+    { type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'fenced', detail: '' } },
+    220,
+  );
   const arrived = observeUsers([STANDBY]);
 
   test.each([
@@ -231,6 +252,6 @@ describe('a late scale-out beside a stale database', () => {
     ['waits until the writer has moved', 'wait', 1, [arrived]],
   ])('%s', (_, expected, running, events) => {
     const services = [web({ ...WEB, running, healthy: running }), orders({ ...ORDERS, running: 0 })];
-    expect(decide(scaleOut, services, { events: [noReturn(110), ...events] }, 230).do).toBe(expected);
+    expect(decide(scaleOut, services, { events: [noReturnAt(110), ...events] }, 230).do).toBe(expected);
   });
 });

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { decideOnUnsetBounds } from '../../../../lambdas/steps/scale-out/unset-bounds.ts';
-import { planned, service, timed } from '../../../core/fixture.ts';
-import { contextOf } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, observedService } from '../../../core/fixture.ts';
+import { buildStepContext } from '../fixture.ts';
 
 const note = { kind: 'scaling-bounds-answered', service: 'web', says: 'ValidationException' } as const;
-const REFUSED = [timed({ type: 'step-noted', by: 'step:scale-out', data: { step: 'scale-out', note } }, 101)];
+const REFUSED = [eventAt({ type: 'step-noted', by: 'step:scale-out', data: { step: 'scale-out', note } }, 101)];
 
 test.each([
   ['repeats a refused call at first', 'healthy', REFUSED, 105, 'repeat'],
@@ -14,8 +14,8 @@ test.each([
   ['pauses if those keep the count low', 'healthy', [], 230, 'pause'],
   ['goes on in a forced move', 'lost', REFUSED, 230, undefined],
 ] as const)('scale-out %s', (_, verdict, events, at_s, expected) => {
-  const context = contextOf('scale-out', at_s, { from: planned(verdict), events }) as StepContext;
+  const context = buildStepContext('scale-out', at_s, { from: buildPlanAndFacts(verdict), events }) as StepContext;
   const [web] = context.app.services;
-  const observed = service({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 });
+  const observed = observedService({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 });
   expect(web && decideOnUnsetBounds(web, observed, context.elapsed_s >= 120, context)?.do).toBe(expected);
 });

@@ -2,10 +2,10 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { earlyTraffic } from '../../../../core/steps/early-traffic/definition.ts';
 import { setSwitches } from '../../../../lambdas/steps/set-switches/step.ts';
-import { planned, shop } from '../../../core/fixture.ts';
+import { buildPlanAndFacts, getShop } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
-import { ended } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 const switches: ApplicationConfig['switches'] = [
   {
@@ -23,10 +23,14 @@ const EARLIER_STEPS = ['promote-database', 'own-capacity', 'scale-out', 'stop-wr
 
 test.each(EARLIER_STEPS)('without a database, set-switches waits for %s', async (openStep) => {
   fakeAws();
-  const app: ApplicationConfig = { ...shop(), database: { kind: 'none' }, switches };
-  const from = planned('healthy', { app, topology: { database: undefined } });
+  const app: ApplicationConfig = { ...getShop(), database: { kind: 'none' }, switches };
+  const from = buildPlanAndFacts('healthy', { app, topology: { database: undefined } });
   const decideAfter = async (steps: readonly (typeof openStep)[]) => {
-    const { context } = looking('set-switches', 150, { app, from, events: steps.map((step) => ended(step, 110)) });
+    const { context } = buildObserveContext('set-switches', 150, {
+      app,
+      from,
+      events: steps.map((step) => stepDone(step, 110)),
+    });
     return setSwitches.decide(await setSwitches.observe(context), context);
   };
   expect(await decideAfter(EARLIER_STEPS.filter((step) => step !== openStep))).toMatchObject({
@@ -37,8 +41,11 @@ test.each(EARLIER_STEPS)('without a database, set-switches waits for %s', async 
 });
 
 test('users do not move early to a maintenance page when `switches` are configured', () => {
-  const app: ApplicationConfig = { ...shop(), listener: { arn: 'listener', activeTargetGroupArn: 'web', page: true } };
-  const { plan } = planned('lost', { app });
+  const app: ApplicationConfig = {
+    ...getShop(),
+    listener: { arn: 'listener', activeTargetGroupArn: 'web', page: true },
+  };
+  const { plan } = buildPlanAndFacts('lost', { app });
   expect(JSON.stringify(earlyTraffic.describe(plan, app))).toContain('shows a maintenance page');
   expect(JSON.stringify(earlyTraffic.describe(plan, { ...app, switches }))).toContain('users come after the switches');
 });

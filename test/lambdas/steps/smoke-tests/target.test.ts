@@ -3,20 +3,20 @@ import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { smokeTests } from '../../../../lambdas/steps/smoke-tests/step.ts';
-import { shop } from '../../../core/fixture.ts';
-import { API, withApi } from '../../entrances-fixture.ts';
-import { connect, net } from '../../web.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { API, withApiEntrance } from '../../entrances-fixture.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
 
 const [MAIN_IP, API_IP, HOME_IP] = ['203.0.113.1', '203.0.113.2', '198.51.100.1'];
 const DRILL_HOST = 'drill.example.com';
-const { listener: _listener, ...SHOP } = shop();
+const { listener: _listener, ...SHOP } = getShop();
 
 beforeEach(() => {
-  connect();
-  net.resolve = (_, name) => [
+  stubNetwork();
+  fakeNetwork.resolve = (_, name) => [
     { [SHOP.traffic.standby.target]: MAIN_IP, [`api-1.${SHOP.standby}.elb.amazonaws.com`]: API_IP }[name] ?? HOME_IP,
   ];
-  net.ask = () => ({ status: 200 });
+  fakeNetwork.ask = () => ({ status: 200 });
 });
 afterEach(() => void vi.restoreAllMocks());
 
@@ -34,13 +34,13 @@ test.each([
   ['cdn.example.net', {}, MAIN_IP],
   ['cdn.example.net', { healthUrl: 'https://cdn.example.net/health' }, API_IP],
 ])('a test on %s, beside an entrance with %j, goes to %s', async (host, change, address) => {
-  expect(await runTests(withApi(SHOP, change), [host])).toMatchObject([{ result: 'pass' }]);
-  expect(net.sent).toMatchObject([{ host: address, servername: address === MAIN_IP ? DRILL_HOST : host }]);
+  expect(await runTests(withApiEntrance(SHOP, change), [host])).toMatchObject([{ result: 'pass' }]);
+  expect(fakeNetwork.sent).toMatchObject([{ host: address, servername: address === MAIN_IP ? DRILL_HOST : host }]);
 });
 
 test('an entrance on the main load balancer keeps its own host', async () => {
-  await runTests(withApi(SHOP, { standby: requireZone(SHOP.traffic).standby }));
-  expect(net.sent).toMatchObject([{ host: MAIN_IP, servername: API }]);
+  await runTests(withApiEntrance(SHOP, { standby: requireZone(SHOP.traffic).standby }));
+  expect(fakeNetwork.sent).toMatchObject([{ host: MAIN_IP, servername: API }]);
 });
 
 const WITH_PAGE = { ...SHOP, listener: { arn: 'listener', activeTargetGroupArn: 'group' } } as ApplicationConfig;
@@ -50,16 +50,16 @@ const WITH_COLD_SERVICE = {
 };
 
 test.each([
-  ['HTTP 503', 'fail', withApi(SHOP)],
+  ['HTTP 503', 'fail', withApiEntrance(SHOP)],
   [
     'internal load balancer',
     'not-measured',
-    withApi(SHOP, { standby: { target: 'internal-api-1.us-west-2.elb.amazonaws.com', zoneId: 'Z0ELB' } }),
+    withApiEntrance(SHOP, { standby: { target: 'internal-api-1.us-west-2.elb.amazonaws.com', zoneId: 'Z0ELB' } }),
   ],
-  ['maintenance page', 'not-measured', withApi(WITH_PAGE, { standby: requireZone(SHOP.traffic).standby })],
-  ['may be scaled to 0', 'not-measured', withApi(WITH_COLD_SERVICE)],
+  ['maintenance page', 'not-measured', withApiEntrance(WITH_PAGE, { standby: requireZone(SHOP.traffic).standby })],
+  ['may be scaled to 0', 'not-measured', withApiEntrance(WITH_COLD_SERVICE)],
 ])('a test of a further entrance says "%s", and is `%s`', async (says, result, app) => {
-  net.ask = () => ({ status: 503 });
+  fakeNetwork.ask = () => ({ status: 503 });
   expect(await runTests(app)).toMatchObject([{ result, says: expect.stringContaining(says) }]);
 });
 
@@ -67,7 +67,7 @@ test.each([
   [403, 'not-measured'],
   [200, 'fail'],
 ])('if home answers %i to its one check, the tests that the standby refuses are `%s`', async (status, result) => {
-  net.ask = ({ host }) => ({ status: host === HOME_IP ? status : 403 });
-  expect(await runTests(withApi(SHOP), [API, API])).toMatchObject([{ result }, { result }]);
-  expect(net.sent.filter(({ host }) => host === HOME_IP)).toHaveLength(1);
+  fakeNetwork.ask = ({ host }) => ({ status: host === HOME_IP ? status : 403 });
+  expect(await runTests(withApiEntrance(SHOP), [API, API])).toMatchObject([{ result }, { result }]);
+  expect(fakeNetwork.sent.filter(({ host }) => host === HOME_IP)).toHaveLength(1);
 });

@@ -2,10 +2,10 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { type StaleClusterObservation, snapshotStale } from '../../../../lambdas/steps/snapshot-stale/step.ts';
 import { readRecordedShape, readShapeToCreate, requireRebuildClient } from '../../../../lambdas/steps/stale-home.ts';
-import { HOME, HOME_CLUSTER, ID, later } from '../../../core/fixture.ts';
-import { type Call, no } from '../../aws.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import { ended } from '../fixture.ts';
+import { HOME, HOME_CLUSTER, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { clientError, type FakeAwsCall } from '../../aws.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
+import { stepDone } from '../fixture.ts';
 import {
   createFailbackContext,
   fakeStaleHome,
@@ -31,7 +31,7 @@ const decide = (change: Change = {}, context: StepContext = FIRST_TRY) =>
       homeCluster: STALE_CLUSTER,
       snapshot: SNAPSHOT,
       kmsKeyState: 'Enabled',
-      staleHomeHistory: { copiedUntil: later(-5), earlierSnapshot: undefined },
+      staleHomeHistory: { copiedUntil: timeAt(-5), earlierSnapshot: undefined },
       ...change,
     },
     context,
@@ -50,7 +50,7 @@ test.each([
 test('takes the snapshot in the home region and tags it with the operation ID', async () => {
   const calls = fakeStaleHome();
   await snapshotStale.perform(SNAPSHOT_NAME, FIRST_TRY);
-  const Tags = [{ Key: 'muster:operation', Value: ID }];
+  const Tags = [{ Key: 'muster:operation', Value: OPERATION_ID }];
   const input = { DBClusterIdentifier: 'shop-use1', DBClusterSnapshotIdentifier: SNAPSHOT_NAME, Tags };
   expect(calls).toEqual([{ name: 'CreateDBClusterSnapshot', region: HOME, input }]);
 });
@@ -135,14 +135,14 @@ test('reads the current attempt’s snapshot, its KMS key and any obstacle to re
 
 test('reports no home cluster when RDS returns DBClusterNotFoundFault', async () => {
   fakeStaleHome({
-    DescribeDBClusters: (_: never, { region }: Call) =>
-      region === HOME ? no('DBClusterNotFoundFault') : { DBClusters: [{ DBClusterArn: 'writer' }] },
+    DescribeDBClusters: (_: never, { region }: FakeAwsCall) =>
+      region === HOME ? clientError('DBClusterNotFoundFault') : { DBClusters: [{ DBClusterArn: 'writer' }] },
   });
   expect(await snapshotStale.observe(FIRST_TRY)).toMatchObject({ homeCluster: undefined, rebuildBlocker: undefined });
 });
 
 test('reads the most recently recorded cluster settings', async () => {
-  const ledger = memoryLedger({ now: () => later(0) });
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
   expect(await readRecordedShape({ ...FIRST_TRY, ledger })).toBeUndefined();
   for (const shape of [{ ...SHAPE, left: ['older'] }, SHAPE])
     ledger.put(ledger.shape('shop'), { type: 'database-shaped', by: 'muster:reconciler', data: { shape } });
@@ -188,8 +188,8 @@ test.each([
   ],
   ['as recorded if it was gone', null, HOURLY],
 ])('the cluster is created again %s', async (_, shape, expected) => {
-  const context = createFailbackContext('recreate-home', [ended('snapshot-stale', 700, 'done', { ...KEPT, shape })]);
-  const ledger = memoryLedger({ now: () => later(0) });
+  const context = createFailbackContext('recreate-home', [stepDone('snapshot-stale', 700, 'done', { ...KEPT, shape })]);
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
   ledger.put(ledger.shape('shop'), { type: 'database-shaped', by: 'muster:reconciler', data: { shape: HOURLY } });
   expect(await readShapeToCreate({ ...context, ledger })).toEqual(expected);
 });

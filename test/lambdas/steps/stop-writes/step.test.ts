@@ -3,59 +3,59 @@ import { known, unknown } from '../../../../core/base/observed.ts';
 import type { FenceObservation } from '../../../../core/engine/fence/observation.ts';
 import { decideStopWrites, stopWrites } from '../../../../lambdas/steps/stop-writes/step.ts';
 import { WORKERS } from '../../../../sandbox/rehearsal/scenarios/workers.ts';
-import { setCapacity } from '../../../core/acts.ts';
+import { capacityAct } from '../../../core/acts.ts';
 import { at, table } from '../../../core/data/tables.ts';
-import { HOME, later, planned, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
-import { fakeAws, namesOf } from '../../aws.ts';
-import { acted, actsIn, contextOf, ended, silent, throttled } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, getShop, HOME, observedService, STANDBY, timeAt } from '../../../core/fixture.ts';
+import { fakeAws, listCallNames } from '../../aws.ts';
+import { buildStepContext, listDecidedActs, silent, stepActing, stepDone, throttled } from '../fixture.ts';
 
 const carts = { kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const;
-const withTable = { ...shop(), data: [carts] };
+const withTable = { ...getShop(), data: [carts] };
 const bare = { ...withTable, database: { kind: 'none' } as const };
-type Events = Parameters<typeof contextOf>[2] & object;
+type Events = Parameters<typeof buildStepContext>[2] & object;
 
-const looking = (seconds: number, events: Events['events'] = [], app: ReturnType<typeof shop> = bare) =>
-  contextOf('stop-writes', seconds, { from: planned('healthy', { app }), app, events });
+const looking = (seconds: number, events: Events['events'] = [], app: ReturnType<typeof getShop> = bare) =>
+  buildStepContext('stop-writes', seconds, { from: buildPlanAndFacts('healthy', { app }), app, events });
 const left = (running: number, desired = running): FenceObservation => ({
   listeners: [],
   workers: [],
   services: ['web', 'orders'].map((name) => ({
     ok: true,
-    value: service({ name, region: HOME, min: desired === 0 ? 0 : 1, desired, running }),
+    value: observedService({ name, region: HOME, min: desired === 0 ? 0 : 1, desired, running }),
   })),
 });
 const SERVES = left(6);
 const STILL = left(0);
 const tables = [known(table())];
-const stopped = acted('stop-writes', setCapacity('ecs web', HOME, [0, 0, 2]), 110);
+const stopped = stepActing('stop-writes', capacityAct('ecs web', HOME, [0, 0, 2]), 110);
 const stillSince = (seconds: number) =>
-  timed(
+  eventAt(
     {
       type: 'step-noted',
       by: 'step:stop-writes',
-      data: { step: 'stop-writes', note: { kind: 'writes-stopped', since: later(seconds) } },
+      data: { step: 'stop-writes', note: { kind: 'writes-stopped', since: timeAt(seconds) } },
     },
     seconds,
   );
 
 test('only a planned move lists its single-writer tables in the plan', () => {
-  expect(planned('healthy', { app: bare }).plan.oneRegion).toEqual(['carts']);
-  expect(planned('healthy', { app: bare }).facts.warnings?.join()).toContain('carts');
-  expect(planned('lost', { app: bare }).plan).not.toHaveProperty('oneRegion');
-  expect(planned('healthy').plan).not.toHaveProperty('oneRegion');
+  expect(buildPlanAndFacts('healthy', { app: bare }).plan.oneRegion).toEqual(['carts']);
+  expect(buildPlanAndFacts('healthy', { app: bare }).facts.warnings?.join()).toContain('carts');
+  expect(buildPlanAndFacts('lost', { app: bare }).plan).not.toHaveProperty('oneRegion');
+  expect(buildPlanAndFacts('healthy').plan).not.toHaveProperty('oneRegion');
 });
 
 test('a plan only warns about a single-writer table when there is nothing to stop', () => {
-  const { plan, facts } = planned('healthy', { app: { ...bare, services: [], workers: [] } });
+  const { plan, facts } = buildPlanAndFacts('healthy', { app: { ...bare, services: [], workers: [] } });
   expect(plan).not.toHaveProperty('oneRegion');
   expect(facts.warnings).toEqual([expect.stringContaining('carts')]);
 });
 
 describe('stopping the old region', () => {
   test('scales all services in the old region to zero', () => {
-    expect(actsIn(decideStopWrites({ oldRegionFence: SERVES, tables }, looking(101)))).toEqual([
-      setCapacity('ecs web', HOME, [0, 0, 2]),
-      setCapacity('ecs orders', HOME, [0, 0, 2]),
+    expect(listDecidedActs(decideStopWrites({ oldRegionFence: SERVES, tables }, looking(101)))).toEqual([
+      capacityAct('ecs web', HOME, [0, 0, 2]),
+      capacityAct('ecs orders', HOME, [0, 0, 2]),
     ]);
   });
   test('keeps the old region running until the database writer has moved', () => {
@@ -63,7 +63,7 @@ describe('stopping the old region', () => {
       do: 'wait',
       waitsForStep: true,
     });
-    const moved = looking(101, [ended('promote-database', 99)], withTable);
+    const moved = looking(101, [stepDone('promote-database', 99)], withTable);
     expect(decideStopWrites({ oldRegionFence: SERVES, tables }, moved).do).toBe('change');
   });
   test('disables the old region’s crons and consumers', () => {
@@ -72,7 +72,9 @@ describe('stopping the old region', () => {
     const result = { ok: true, value: { state: 'enabled', awsState: 'ENABLED' } } as const;
     const context = looking(101, [], { ...bare, workers: [worker] });
     expect(
-      actsIn(decideStopWrites({ oldRegionFence: { ...STILL, workers: [{ worker, result }] }, tables }, context)),
+      listDecidedActs(
+        decideStopWrites({ oldRegionFence: { ...STILL, workers: [{ worker, result }] }, tables }, context),
+      ),
     ).toMatchObject([{ kind: 'disable-worker', region: HOME }]);
   });
   test('keeps the old region running while any table cannot be read', () => {
@@ -87,17 +89,17 @@ describe('stopping the old region', () => {
   });
   test('stop-writes depends on the old region only after the writer has moved', () => {
     const needs = (events: Events['events']) => stopWrites.needsOldRegion?.(looking(101, events, withTable).operation);
-    expect([needs([]), needs([ended('promote-database', 99)])]).toEqual([false, true]);
+    expect([needs([]), needs([stepDone('promote-database', 99)])]).toEqual([false, true]);
   });
   test('stop-writes does not apply to a forced move', () => {
-    const { plan } = planned('healthy', { app: bare });
+    const { plan } = buildPlanAndFacts('healthy', { app: bare });
     const applies = (forced: boolean) => stopWrites.definition.describe({ ...plan, forced }, bare).applies;
     expect([applies(false), applies(true)]).toEqual([true, false]);
   });
   test('waits 15 minutes for a lagging table and then pauses', () => {
     const behind = [known(table({ metrics: known({ latency: [at(60_000)], writes: [] }) }))];
     expect(decideStopWrites({ oldRegionFence: SERVES, tables: behind }, looking(200))).toMatchObject({ do: 'wait' });
-    const started = timed({ type: 'step-started', by: 'x', data: { step: 'stop-writes', region: HOME } }, 100);
+    const started = eventAt({ type: 'step-started', by: 'x', data: { step: 'stop-writes', region: HOME } }, 100);
     expect(decideStopWrites({ oldRegionFence: SERVES, tables: behind }, looking(1_001, [started]))).toMatchObject({
       do: 'pause',
     });
@@ -121,7 +123,7 @@ describe('completion of stop-writes', () => {
   });
   test('stop-writes restarts its wait after a task ran again', () => {
     const data = { step: 'stop-writes', note: { kind: 'writes-again' } } as const;
-    const again = timed({ type: 'step-noted', by: 'step:stop-writes', data }, 150);
+    const again = eventAt({ type: 'step-noted', by: 'step:stop-writes', data }, 150);
     expect(
       decideStopWrites({ oldRegionFence: STILL, tables }, looking(400, [stopped, stillSince(140), again])).do,
     ).toBe('wait');
@@ -178,7 +180,7 @@ test('stop-writes reads the old region’s services and workers but not its list
       (all) => all.length,
     ),
   ).toEqual([0, 2, 1, 1]);
-  expect(namesOf(calls)).toEqual(
+  expect(listCallNames(calls)).toEqual(
     expect.arrayContaining([`${HOME} DescribeServices`, `${HOME} DescribeRule`, `${STANDBY} DescribeTable`]),
   );
   vi.restoreAllMocks();

@@ -2,15 +2,15 @@ import type { Action } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { describe, expect, test } from 'vitest';
 import { toListenerObservation, withForwardAction } from '../../../../lambdas/aws/listener.ts';
 import { decideListenerSwitch, switchListener } from '../../../../lambdas/steps/switch-listener/step.ts';
-import { config, planned, shop } from '../../../core/fixture.ts';
-import { changesOf, contextOf, remembered } from '../fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, getShop } from '../../../core/fixture.ts';
+import { buildStepContext, listActingEvents, listChanges } from '../fixture.ts';
 
 const elb = 'arn:aws:elasticloadbalancing:us-west-2:111122223333';
 const listener = { arn: `${elb}:listener/app/shop/0/1`, activeTargetGroupArn: `${elb}:targetgroup/web/1` };
 const active = listener.activeTargetGroupArn;
 const maintenance = `${elb}:targetgroup/maintenance/2`;
 const green = `${elb}:targetgroup/web-green/3`;
-const at = (events = {}) => contextOf('switch-listener', 101, events);
+const at = (events = {}) => buildStepContext('switch-listener', 101, events);
 
 describe('the default action of a listener', () => {
   const weights = (one: number, two: number): Action => ({
@@ -95,12 +95,12 @@ describe('switching a listener to forward', () => {
 
 describe('switch-listener', () => {
   test('switch-listener does not apply when no listener is configured', () => {
-    const without = shop(
-      config((raw) => {
+    const without = getShop(
+      buildTestConfig((raw) => {
         delete raw.applications.shop['listener'];
       }),
     );
-    expect(switchListener.definition.describe(planned().plan, without)).toEqual({
+    expect(switchListener.definition.describe(buildPlanAndFacts().plan, without)).toEqual({
       applies: false,
       why: expect.any(String),
     });
@@ -112,7 +112,7 @@ describe('switch-listener', () => {
   });
   const first = decideListenerSwitch(seen('fixed-response 503'), listener, at());
   test('sets the listener, and records its previous action', () => {
-    expect(changesOf(first)).toEqual([
+    expect(listChanges(first)).toEqual([
       {
         action: { listenerArn: listener.arn, targetGroup: group },
         act: { kind: 'forward-listener', listener: listener.arn, targetGroup: active },
@@ -127,12 +127,12 @@ describe('switch-listener', () => {
   });
   test('finishes once the listener forwards to the active target group', () => {
     const there = seen(`forward to ${active}`, active);
-    const events = remembered('switch-listener', first, 100);
+    const events = listActingEvents('switch-listener', first, 100);
     expect(decideListenerSwitch(there, listener, at({ events }))).toMatchObject({ do: 'done', outcome: 'done' });
     expect(decideListenerSwitch(there, listener, at())).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
   test('pauses when the listener forwards to another application’s target group', () => {
-    const blogs = config().applications['blog']?.services[0]?.standby.targetGroupArn ?? '';
+    const blogs = buildTestConfig().applications['blog']?.services[0]?.standby.targetGroupArn ?? '';
     const led: Action[] = [
       { Type: 'forward', TargetGroupArn: blogs },
       {
@@ -156,7 +156,7 @@ describe('switch-listener', () => {
       ...seen(`forward to ${active}`, active),
       desiredTargetGroup: { arn: green, alternateArns: [active] },
     };
-    const [change] = changesOf(decideListenerSwitch(moved, listener, at()));
+    const [change] = listChanges(decideListenerSwitch(moved, listener, at()));
     expect(change?.act).toEqual({ kind: 'forward-listener', listener: listener.arn, targetGroup: green });
   });
 });

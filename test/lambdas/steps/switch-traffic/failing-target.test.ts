@@ -3,13 +3,13 @@ import type { Act } from '../../../../core/aws/acts.ts';
 import { findFailingTarget } from '../../../../lambdas/steps/switch-traffic/failing-target.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
 import type { Timed } from '../../../core/engine/rounds-fixture.ts';
-import { shop, timed } from '../../../core/fixture.ts';
-import { connect, net } from '../../web.ts';
-import { acted, ended } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { eventAt, getShop } from '../../../core/fixture.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { stepActing, stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 interface Situation {
-  readonly app?: ReturnType<typeof shop>;
+  readonly app?: ReturnType<typeof getShop>;
   readonly events?: readonly Timed[];
   readonly isSwitchSet?: boolean;
   readonly homeStatus?: number;
@@ -17,16 +17,16 @@ interface Situation {
 }
 
 const step = 'switch-traffic';
-const APP = { ...shop(), database: { kind: 'none' } } as const;
+const APP = { ...getShop(), database: { kind: 'none' } } as const;
 const STANDBY_IP = '203.0.113.1';
-const WAITED = timed({ type: 'step-looked', by: 'muster', data: { step, says: '', waitsFor: 'route53-api' } }, 110);
-const TRIED = acted(step, { kind: 'point-names' } as Act, 105, undefined, true);
-const ACCEPTED = timed(
+const WAITED = eventAt({ type: 'step-looked', by: 'muster', data: { step, says: '', waitsFor: 'route53-api' } }, 110);
+const TRIED = stepActing(step, { kind: 'point-names' } as Act, 105, undefined, true);
+const ACCEPTED = eventAt(
   { type: 'step-noted', by: 'muster', data: { step, note: { kind: 'record-change-accepted', change: '/change/C1' } } },
   106,
 );
 
-beforeEach(() => void connect());
+beforeEach(() => void stubNetwork());
 afterEach(() => vi.restoreAllMocks());
 
 /** By default, the step has waited for Route 53, home has recovered, and the standby fails. */
@@ -37,9 +37,9 @@ function findReason({
   homeStatus = 200,
   standbyStatus = 503,
 }: Situation): Promise<string | undefined> {
-  net.resolve = (_, name) => [name === app.traffic.standby.target ? STANDBY_IP : '192.0.2.1'];
-  net.ask = ({ host }) => ({ status: host === STANDBY_IP ? standbyStatus : homeStatus });
-  return findFailingTarget(looking(step, 900, { app, events }).context, isSwitchSet);
+  fakeNetwork.resolve = (_, name) => [name === app.traffic.standby.target ? STANDBY_IP : '192.0.2.1'];
+  fakeNetwork.ask = ({ host }) => ({ status: host === STANDBY_IP ? standbyStatus : homeStatus });
+  return findFailingTarget(buildObserveContext(step, 900, { app, events }).context, isSwitchSet);
 }
 
 test.each<[string, Situation]>([
@@ -57,15 +57,15 @@ test.each<[string, Situation]>([
   ['the standby is healthy', { standbyStatus: 200 }],
   ['home fails too', { homeStatus: 503 }],
   ['the step has not waited', { events: [] }],
-  ['people have skipped the gate', { events: [ended('preflight', 70, 'skipped'), WAITED] }],
-  ['the database moves', { app: shop() }],
+  ['people have skipped the gate', { events: [stepDone('preflight', 70, 'skipped'), WAITED] }],
+  ['the database moves', { app: getShop() }],
   [
     'only one region may write a table',
     { app: { ...APP, data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' }] } },
   ],
   ['the records show the change', { events: [TRIED, WAITED], isSwitchSet: true }],
   ['Route 53 has accepted the change', { events: [TRIED, ACCEPTED, WAITED] }],
-  ['another irreversible call was made', { events: [TRIED, acted(step, PUT_FLAG, 106, undefined, true), WAITED] }],
+  ['another irreversible call was made', { events: [TRIED, stepActing(step, PUT_FLAG, 106, undefined, true), WAITED] }],
 ])('users move if %s', async (_, situation) => {
   expect(await findReason(situation)).toBeUndefined();
 });

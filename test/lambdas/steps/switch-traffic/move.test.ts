@@ -1,32 +1,41 @@
 import { describe, expect, test } from 'vitest';
 import type { OperationOutcome } from '../../../../core/engine/ledger/ledger.ts';
 import { getUserMove } from '../../../../lambdas/steps/switch-traffic/move.ts';
-import { PUT_FLAG, resource } from '../../../core/acts.ts';
-import { HOME, later, opening, planned, STANDBY, shop, termsWith, timed } from '../../../core/fixture.ts';
-import { memoryLedger } from '../../memory-ledger.ts';
-import { acted } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { PUT_FLAG, parseResource } from '../../../core/acts.ts';
+import {
+  buildPlanAndFacts,
+  buildTerms,
+  eventAt,
+  getShop,
+  HOME,
+  listRequestEvents,
+  STANDBY,
+  timeAt,
+} from '../../../core/fixture.ts';
+import { createMemoryLedger } from '../../memory-ledger.ts';
+import { stepActing } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
-const app = shop();
-const terms = termsWith(app);
-const { plan: away, facts } = planned('lost');
+const app = getShop();
+const terms = buildTerms(app);
+const { plan: away, facts } = buildPlanAndFacts('lost');
 const back = { ...away, from: STANDBY, to: HOME };
-const { context } = looking('switch-traffic', 100);
+const { context } = buildObserveContext('switch-traffic', 100);
 const alias = (Name: string, DNSName: string) => ({ Name, Type: 'A', AliasTarget: { DNSName } });
 
 /** A move that wrote over the record set of this name. */
 type Move = readonly [plan: typeof away, outcome: OperationOutcome, name: string];
 
 function readChangesAfter(oldestFirst: readonly Move[], configuredApp = app) {
-  const ledger = memoryLedger({ now: () => later(0) });
+  const ledger = createMemoryLedger({ now: () => timeAt(0) });
   for (const [index, [plan, outcome, name]] of oldestFirst.entries()) {
     const operation = `promote-shop-20261120-2314-000${index}`;
     const sets = [{ before: alias(name, app.traffic.home.target), after: alias(name, app.traffic.standby.target) }];
-    const change = { resource: resource(`record ${name}`), region: 'global', before: '', after: '', sets };
+    const change = { resource: parseResource(`record ${name}`), region: 'global', before: '', after: '', sets };
     const events = [
-      ...opening(plan, facts, 'ana', terms),
-      acted('switch-traffic', PUT_FLAG, 110, change),
-      timed({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, 200),
+      ...listRequestEvents(plan, facts, 'ana', terms),
+      stepActing('switch-traffic', PUT_FLAG, 110, change),
+      eventAt({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, 200),
     ];
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
     for (const { event } of events) ledger.put(ledger.op(operation), event);

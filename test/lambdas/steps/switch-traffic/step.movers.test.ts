@@ -4,28 +4,36 @@ import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { promoteDatabase } from '../../../../lambdas/steps/promote-database/step.ts';
 import { switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
-import { config, HOME_CLUSTER, planned, STANDBY_CLUSTER, timed } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { type Answer, fakeAws, inputsOf, namesOf, no, SILENT, silence } from '../../aws.ts';
-import { connect, net } from '../../web.ts';
-import { acted, ended, forcedLater } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { buildPlanAndFacts, buildTestConfig, eventAt, HOME_CLUSTER, STANDBY_CLUSTER } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import {
+  clientError,
+  type FakeAwsAnswer,
+  fakeAws,
+  listCallNames,
+  listInputs,
+  SILENT,
+  timeoutError,
+} from '../../aws.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { forcedLater, stepActing, stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 const IP = { home: '192.0.2.1', standby: '203.0.113.1' };
 /** Routes the users of both applications there. */
 const led = (where: 'home' | 'standby' | Error): void => {
-  net.resolve = (_, name) => {
+  fakeNetwork.resolve = (_, name) => {
     if (name.endsWith('.example.com')) return where instanceof Error ? where : [IP[where]];
     return [name.includes('-usw2.') ? IP.standby : IP.home];
   };
 };
 beforeEach(() => {
   led('standby');
-  connect();
+  stubNetwork();
 });
 afterEach(() => vi.restoreAllMocks());
 
-async function findChange(answers: Readonly<Record<string, Answer>>, context: StepContext) {
+async function findChange(answers: Readonly<Record<string, FakeAwsAnswer>>, context: StepContext) {
   fakeAws(answers);
   const [change] = (await switchTraffic.observe(context)).changes;
   if (change === undefined) throw new Error('the step finds nothing to change');
@@ -35,18 +43,18 @@ async function findChange(answers: Readonly<Record<string, Answer>>, context: St
 describe('switch-traffic with the `stop` strategy', () => {
   const FLAG = 's3://muster-flag-usw2/shop/standby-is-active';
   const PIN: Act = { kind: 'pin-health-check', healthCheck: '5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f' };
-  const pinnedBy = (HealthCheckConfig: object): Answer => ({ HealthCheck: { HealthCheckConfig } });
-  const look = async (answers: Readonly<Record<string, Answer>>, tried: readonly Act[] = []) => {
+  const pinnedBy = (HealthCheckConfig: object): FakeAwsAnswer => ({ HealthCheck: { HealthCheckConfig } });
+  const look = async (answers: Readonly<Record<string, FakeAwsAnswer>>, tried: readonly Act[] = []) => {
     const calls = fakeAws(answers);
-    const { context } = looking('switch-traffic', 130, {
-      events: tried.map((act) => acted('switch-traffic', act, 110)),
+    const { context } = buildObserveContext('switch-traffic', 130, {
+      events: tried.map((act) => stepActing('switch-traffic', act, 110)),
     });
     const seen = await switchTraffic.observe(context);
     return { calls, seen, acts: seen.changes.map(({ act }) => act), decision: switchTraffic.decide(seen, context) };
   };
   test('plans to write a missing S3 flag without calling Route 53', async () => {
-    const { calls, acts, seen } = await look({ HeadObject: no('NotFound') });
-    expect([acts, seen.isSet, namesOf(calls)]).toEqual([[PUT_FLAG], false, ['us-west-2 HeadObject']]);
+    const { calls, acts, seen } = await look({ HeadObject: clientError('NotFound') });
+    expect([acts, seen.isSet, listCallNames(calls)]).toEqual([[PUT_FLAG], false, ['us-west-2 HeadObject']]);
     expect(seen.changes[0]?.change).toEqual({
       resource: { kind: 'flag', name: FLAG },
       region: 'us-west-2',
@@ -55,23 +63,25 @@ describe('switch-traffic with the `stop` strategy', () => {
     });
   });
   test('writes the S3 flag even when DNS already points to the standby', async () => {
-    expect((await look({ HeadObject: no('NotFound') }, [PUT_FLAG])).decision).toMatchObject({
+    expect((await look({ HeadObject: clientError('NotFound') }, [PUT_FLAG])).decision).toMatchObject({
       do: 'change',
     });
   });
   test('throws when S3 denies reading the flag object', async () => {
-    fakeAws({ HeadObject: no('Forbidden') });
-    await expect(switchTraffic.observe(looking('switch-traffic', 130).context)).rejects.toThrow('Forbidden');
+    fakeAws({ HeadObject: clientError('Forbidden') });
+    await expect(switchTraffic.observe(buildObserveContext('switch-traffic', 130).context)).rejects.toThrow(
+      'Forbidden',
+    );
   });
   test('forces the health check unhealthy once the S3 flag exists', async () => {
     const { calls, acts } = await look({ HeadObject: {} });
-    expect([acts, namesOf(calls)]).toEqual([[PIN], ['us-west-2 HeadObject']]);
+    expect([acts, listCallNames(calls)]).toEqual([[PIN], ['us-west-2 HeadObject']]);
   });
   test('waits after writing the S3 flag while DNS still points home', async () => {
     led('home');
-    const { calls, decision } = await look({ HeadObject: {}, GetHealthCheck: silence() }, [PIN]);
-    expect(decision).toEqual({ do: 'wait', why: naming('192.0.2.1') });
-    expect(inputsOf(calls, 'GetHealthCheck')).toEqual([]);
+    const { calls, decision } = await look({ HeadObject: {}, GetHealthCheck: timeoutError() }, [PIN]);
+    expect(decision).toEqual({ do: 'wait', why: textContaining('192.0.2.1') });
+    expect(listInputs(calls, 'GetHealthCheck')).toEqual([]);
   });
   test('waits after writing the S3 flag while no resolver answers', async () => {
     led(new Error('SERVFAIL'));
@@ -79,13 +89,13 @@ describe('switch-traffic with the `stop` strategy', () => {
       do: 'wait',
     });
   });
-  test.each<[string, Answer, boolean]>([
+  test.each<[string, FakeAwsAnswer, boolean]>([
     ['is disabled and inverted', pinnedBy({ Disabled: true, Inverted: true }), true],
     ['is not inverted', pinnedBy({ Disabled: true, Inverted: false }), false],
     ['is not disabled', pinnedBy({ Disabled: false, Inverted: true }), false],
     ['is not there', {}, false],
-    ['cannot be seen', silence(), false],
-    ['may not be seen', no('AccessDenied'), false],
+    ['cannot be seen', timeoutError(), false],
+    ['may not be seen', clientError('AccessDenied'), false],
   ])('reports whether the health check is forced unhealthy when it %s', async (_, answer, pinned) => {
     const { decision } = await look({ HeadObject: {}, GetHealthCheck: answer }, [PIN]);
     expect(decision).toMatchObject({
@@ -94,39 +104,39 @@ describe('switch-traffic with the `stop` strategy', () => {
     });
   });
   test('writes the S3 flag and tolerates a Route 53 timeout afterwards', async () => {
-    const { context, written } = looking('switch-traffic', 130);
-    const flag = await findChange({ HeadObject: no('NotFound') }, context);
+    const { context, written } = buildObserveContext('switch-traffic', 130);
+    const flag = await findChange({ HeadObject: clientError('NotFound') }, context);
     const pin = await findChange({ HeadObject: {} }, context);
-    const calls = fakeAws({ PutObject: {}, UpdateHealthCheck: silence() });
+    const calls = fakeAws({ PutObject: {}, UpdateHealthCheck: timeoutError() });
     await switchTraffic.perform(flag, context);
     await switchTraffic.perform(pin, context);
-    expect(namesOf(calls)).toEqual(['us-west-2 PutObject', 'us-east-1 UpdateHealthCheck']);
-    expect(inputsOf(calls, 'PutObject')).toMatchObject([
+    expect(listCallNames(calls)).toEqual(['us-west-2 PutObject', 'us-east-1 UpdateHealthCheck']);
+    expect(listInputs(calls, 'PutObject')).toMatchObject([
       { Bucket: 'muster-flag-usw2', Key: 'shop/standby-is-active', Body: context.operation.id },
     ]);
     expect(written()).toEqual([]);
   });
   test('throws when writing the S3 flag times out', async () => {
-    const { context } = looking('switch-traffic', 130);
-    const flag = await findChange({ HeadObject: no('NotFound'), PutObject: silence() }, context);
+    const { context } = buildObserveContext('switch-traffic', 130);
+    const flag = await findChange({ HeadObject: clientError('NotFound'), PutObject: timeoutError() }, context);
     await expect(switchTraffic.perform(flag, context)).rejects.toMatchObject(SILENT);
   });
 });
 
 describe('switch-traffic with the `record` strategy', () => {
-  const { blog: app } = config().applications;
+  const { blog: app } = buildTestConfig().applications;
   if (app === undefined) throw new Error('muster.yaml has no application blog');
   const POINT = {
     kind: 'point-names',
     names: [{ name: 'blog.example.com', types: ['A'] }],
     target: 'blog-usw2.elb.us-west-2.amazonaws.com',
   } as const satisfies Act;
-  const at = (target: string): Answer => ({
+  const at = (target: string): FakeAwsAnswer => ({
     ResourceRecordSets: [{ Name: 'blog.example.com.', Type: 'A', AliasTarget: { DNSName: target } }],
   });
   const HOME_SET = at('blog-use2.elb.us-east-2.amazonaws.com.');
   const noted = (seconds: number) =>
-    timed(
+    eventAt(
       {
         type: 'step-noted',
         by: 'step:switch-traffic',
@@ -134,9 +144,9 @@ describe('switch-traffic with the `record` strategy', () => {
       },
       seconds,
     );
-  const context = (seconds: number, events: readonly ReturnType<typeof timed>[] = []) =>
-    looking('switch-traffic', seconds, { app, events });
-  const look = async (answer: Answer, seconds: number, events: readonly ReturnType<typeof timed>[] = []) => {
+  const context = (seconds: number, events: readonly ReturnType<typeof eventAt>[] = []) =>
+    buildObserveContext('switch-traffic', seconds, { app, events });
+  const look = async (answer: FakeAwsAnswer, seconds: number, events: readonly ReturnType<typeof eventAt>[] = []) => {
     const calls = fakeAws({ ListResourceRecordSets: answer });
     const { context: of } = context(seconds, [...events]);
     const seen = await switchTraffic.observe(of);
@@ -152,32 +162,35 @@ describe('switch-traffic with the `record` strategy', () => {
     ]);
   });
   test('defers the DNS change when Route 53 is unreachable and users have already moved', async () => {
-    const { decision } = await look(silence(), 110);
+    const { decision } = await look(timeoutError(), 110);
     expect(decision).toMatchObject({ do: 'done', data: { recordsLeft: true } });
     led('home');
-    expect((await look(silence(), 110)).decision).toMatchObject({ do: 'wait' });
+    expect((await look(timeoutError(), 110)).decision).toMatchObject({ do: 'wait' });
   });
   test('waits for an accepted DNS change without calling Route 53 again', async () => {
     led('home');
-    const { calls, decision } = await look(HOME_SET, 130, [acted('switch-traffic', POINT, 110), noted(111)]);
-    expect([calls, decision]).toEqual([[], { do: 'wait', why: naming('192.0.2.1') }]);
+    const { calls, decision } = await look(HOME_SET, 130, [stepActing('switch-traffic', POINT, 110), noted(111)]);
+    expect([calls, decision]).toEqual([[], { do: 'wait', why: textContaining('192.0.2.1') }]);
   });
   test('repeats a DNS change whose acceptance was not recorded', async () => {
     led('home');
-    const { decision } = await look(HOME_SET, 115, [acted('switch-traffic', POINT, 110)]);
+    const { decision } = await look(HOME_SET, 115, [stepActing('switch-traffic', POINT, 110)]);
     expect(decision).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
   });
   test('finishes without calling Route 53 once an accepted DNS change has moved users', async () => {
-    const { calls, decision } = await look(HOME_SET, 400, [acted('switch-traffic', POINT, 110), noted(111)]);
+    const { calls, decision } = await look(HOME_SET, 400, [stepActing('switch-traffic', POINT, 110), noted(111)]);
     expect([calls, decision]).toMatchObject([[], { do: 'done', outcome: 'done' }]);
   });
   test('retries an unaccepted DNS change for 30 seconds when users have already moved', async () => {
-    const decideAfter = async (answer: Answer, elapsed_s: number, events = [acted('switch-traffic', POINT, 110)]) =>
-      switchTraffic.decide((await look(answer, 115, events)).seen, { ...context(115, events).context, elapsed_s });
+    const decideAfter = async (
+      answer: FakeAwsAnswer,
+      elapsed_s: number,
+      events = [stepActing('switch-traffic', POINT, 110)],
+    ) => switchTraffic.decide((await look(answer, 115, events)).seen, { ...context(115, events).context, elapsed_s });
     const left = { do: 'done', data: { recordsLeft: true } };
     expect(await decideAfter(HOME_SET, 5)).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
     expect(await decideAfter(HOME_SET, 30)).toMatchObject(left);
-    expect(await decideAfter(silence(), 5)).toMatchObject(left);
+    expect(await decideAfter(timeoutError(), 5)).toMatchObject(left);
     expect(await decideAfter(HOME_SET, 30, [])).toMatchObject({ do: 'change' });
     expect(await decideAfter(at(POINT.target), 30)).toHaveProperty('data', { pinned: false });
     led('home');
@@ -185,12 +198,12 @@ describe('switch-traffic with the `record` strategy', () => {
   });
   test('repeats an accepted DNS change when the record still points home minutes later', async () => {
     led('home');
-    const { decision } = await look(HOME_SET, 400, [acted('switch-traffic', POINT, 110), noted(111)]);
+    const { decision } = await look(HOME_SET, 400, [stepActing('switch-traffic', POINT, 110), noted(111)]);
     expect(decision).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
   });
   test('relies on resolvers to confirm a DNS change when Route 53 is unreachable', async () => {
     led('home');
-    const { seen, decision } = await look(silence(), 400, [acted('switch-traffic', POINT, 110), noted(111)]);
+    const { seen, decision } = await look(timeoutError(), 400, [stepActing('switch-traffic', POINT, 110), noted(111)]);
     expect(seen.detailSuffix).toEqual(expect.any(String));
     expect(decision).toMatchObject({ do: 'wait' });
   });
@@ -206,20 +219,20 @@ describe('switch-traffic with the `record` strategy', () => {
   });
   test('records nothing when the DNS change call times out', async () => {
     const { context: of, written } = context(110);
-    const change = await findChange({ ListResourceRecordSets: HOME_SET, ChangeResourceRecordSets: silence() }, of);
+    const change = await findChange({ ListResourceRecordSets: HOME_SET, ChangeResourceRecordSets: timeoutError() }, of);
     await expect(switchTraffic.perform(change, of)).rejects.toMatchObject(SILENT);
     expect(written()).toEqual([]);
   });
 });
 
 describe('the AWS calls of promote-database', () => {
-  const accepted = timed(
+  const accepted = eventAt(
     { type: 'step-accepted', by: 'step:promote-database', data: { step: 'promote-database', act: FAILOVER } },
     102,
   );
   const members = (writer: string) =>
     [HOME_CLUSTER, STANDBY_CLUSTER].map((arn) => ({ DBClusterArn: arn, IsWriter: arn === writer }));
-  const world = (change: object = {}): Readonly<Record<string, Answer>> => ({
+  const world = (change: object = {}): Readonly<Record<string, FakeAwsAnswer>> => ({
     DescribeGlobalClusters: {
       GlobalClusters: [{ Status: 'available', GlobalClusterMembers: members(HOME_CLUSTER), ...change }],
     },
@@ -227,17 +240,20 @@ describe('the AWS calls of promote-database', () => {
     DescribeDBInstances: { DBInstances: [{ DBInstanceIdentifier: 'i', DBInstanceStatus: 'available' }] },
     GetMetricData: { MetricDataResults: [{ Id: 'metric0', Values: [200], Timestamps: [new Date(0)] }] },
   });
-  const look = async (answers: Readonly<Record<string, Answer>>, events: readonly ReturnType<typeof timed>[] = []) => {
+  const look = async (
+    answers: Readonly<Record<string, FakeAwsAnswer>>,
+    events: readonly ReturnType<typeof eventAt>[] = [],
+  ) => {
     const calls = fakeAws(answers);
     const seen = await promoteDatabase.observe(
-      looking('promote-database', 110, { events, from: planned('lost') }).context,
+      buildObserveContext('promote-database', 110, { events, from: buildPlanAndFacts('lost') }).context,
     );
     return { calls, ...seen };
   };
-  const called = [acted('promote-database', FAILOVER, 101, undefined, true), accepted];
+  const called = [stepActing('promote-database', FAILOVER, 101, undefined, true), accepted];
   test('reads the cluster, instances and lag in the standby region before a failover', async () => {
     const { calls, database } = await look(world());
-    expect(namesOf(calls).toSorted()).toEqual([
+    expect(listCallNames(calls).toSorted()).toEqual([
       'us-west-2 DescribeDBClusters',
       'us-west-2 DescribeDBInstances',
       'us-west-2 DescribeGlobalClusters',
@@ -247,7 +263,7 @@ describe('the AWS calls of promote-database', () => {
   });
   test('polls only DescribeGlobalClusters while the failover is in progress', async () => {
     const { calls, database } = await look(world({ FailoverState: { Status: 'failing-over' } }), called);
-    expect(namesOf(calls)).toEqual(['us-west-2 DescribeGlobalClusters']);
+    expect(listCallNames(calls)).toEqual(['us-west-2 DescribeGlobalClusters']);
     expect(database).toMatchObject({ known: true, value: { standbyCluster: { known: false } } });
   });
   test('reads the cluster and instances again once the failover ends', async () => {
@@ -256,14 +272,14 @@ describe('the AWS calls of promote-database', () => {
       {},
     ]) {
       const { calls, database } = await look(world(change), called);
-      expect(inputsOf(calls, 'DescribeDBInstances')).toHaveLength(1);
-      expect(inputsOf(calls, 'GetMetricData')).toEqual([]);
+      expect(listInputs(calls, 'DescribeDBInstances')).toHaveLength(1);
+      expect(listInputs(calls, 'GetMetricData')).toEqual([]);
       expect(database).toMatchObject({ value: { standbyCluster: { known: true } } });
     }
   });
   test('the database state is unknown when RDS does not answer', async () => {
     for (const events of [[], called]) {
-      const { database } = await look({ ...world(), DescribeGlobalClusters: silence() }, events);
+      const { database } = await look({ ...world(), DescribeGlobalClusters: timeoutError() }, events);
       expect(database).toEqual({ known: false, why: 'no answer' });
     }
   });
@@ -272,24 +288,24 @@ describe('the AWS calls of promote-database', () => {
       ['lost', 'us-west-2', 'FailoverGlobalCluster'],
       ['healthy', 'us-east-1', 'SwitchoverGlobalCluster'],
     ] as const) {
-      const { context } = looking('promote-database', 110, { from: planned(verdict) });
+      const { context } = buildObserveContext('promote-database', 110, { from: buildPlanAndFacts(verdict) });
       const calls = fakeAws({ [name]: {} });
       const { database } = context.operation.plan;
       if (database.method === 'none') throw new Error('the example has a database');
       await promoteDatabase.perform({ plan: database }, context);
-      expect(namesOf(calls)).toEqual([`${region} ${name}`]);
+      expect(listCallNames(calls)).toEqual([`${region} ${name}`]);
     }
   });
   test('stops tasks still running at home before a fallback failover', async () => {
     // A move that AWS gave up while people read is no longer a call of this operation.
-    const events = [ended('fence', 90, 'done', { fence: 'fenced' }), ...forcedLater(190)];
+    const events = [stepDone('fence', 90, 'done', { fence: 'fenced' }), ...forcedLater(190)];
     const running = {
       DescribeServices: { services: [{ status: 'ACTIVE', desiredCount: 6, runningCount: 6 }] },
       DescribeScalableTargets: {},
       DescribeTargetHealth: {},
     };
     const calls = fakeAws({ ...world(), ...running, RegisterScalableTarget: {}, UpdateService: {} });
-    const { context } = looking('promote-database', 200, { events, from: planned('healthy') });
+    const { context } = buildObserveContext('promote-database', 200, { events, from: buildPlanAndFacts('healthy') });
     const seen = await promoteDatabase.observe(context);
     expect(seen.homeFence?.services).toMatchObject([
       { ok: true, value: { region: 'us-east-1', running: 6 } },
@@ -307,22 +323,22 @@ describe('the AWS calls of promote-database', () => {
   });
   test('checks home before each fallback failover attempt until AWS accepts one', async () => {
     const tried = [
-      ended('fence', 90, 'done', { fence: 'fenced' }),
+      stepDone('fence', 90, 'done', { fence: 'fenced' }),
       ...forcedLater(190),
-      acted('promote-database', FAILOVER, 195, undefined, true),
+      stepActing('promote-database', FAILOVER, 195, undefined, true),
     ];
     const data = { step: 'promote-database', act: FAILOVER } as const;
-    const accepted = timed({ type: 'step-accepted', by: 'step:promote-database', data }, 196);
+    const accepted = eventAt({ type: 'step-accepted', by: 'step:promote-database', data }, 196);
     const isHomeChecked = async (events: typeof tried): Promise<boolean> => {
       fakeAws(world());
-      const { context } = looking('promote-database', 200, { events, from: planned('healthy') });
+      const { context } = buildObserveContext('promote-database', 200, { events, from: buildPlanAndFacts('healthy') });
       return (await promoteDatabase.observe(context)).homeFence !== undefined;
     };
     expect([await isHomeChecked(tried), await isHomeChecked([...tried, accepted])]).toEqual([true, false]);
   });
   test('records a changed writer and retries calls refused by a busy cluster', async () => {
     const { database } = await look(world({ GlobalClusterMembers: members(STANDBY_CLUSTER) }));
-    const { context } = looking('promote-database', 110, { from: planned('lost') });
+    const { context } = buildObserveContext('promote-database', 110, { from: buildPlanAndFacts('lost') });
     const seen = { database, homeFence: undefined };
     expect(promoteDatabase.listEventsToRecord?.(seen, context)).toMatchObject([
       { type: 'database-observed', data: { writer: 'us-west-2', movement: 'settled' } },

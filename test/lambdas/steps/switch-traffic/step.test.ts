@@ -11,10 +11,10 @@ import { isTrafficSharedAgain } from '../../../../lambdas/steps/switch-traffic/m
 import { type SwitchObservation, switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';
 import { getTrafficClient } from '../../../../lambdas/traffic/kinds.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
-import { config, HOME, planned, STANDBY, shop, timed } from '../../../core/fixture.ts';
-import { fakeAws, namesOf } from '../../aws.ts';
-import { connect } from '../../web.ts';
-import { acted, actsIn, changesOf, contextOf, ended } from '../fixture.ts';
+import { buildPlanAndFacts, buildTestConfig, eventAt, getShop, HOME, STANDBY } from '../../../core/fixture.ts';
+import { fakeAws, listCallNames } from '../../aws.ts';
+import { stubNetwork } from '../../web.ts';
+import { buildStepContext, listChanges, listDecidedActs, stepActing, stepDone } from '../fixture.ts';
 import { FIRST_TRY, switchChange } from '../switch-change.ts';
 
 const PIN: Act = { kind: 'pin-health-check', healthCheck: 'hc' };
@@ -28,20 +28,22 @@ const seen = (change: Partial<SwitchObservation>): SwitchObservation => ({
   detailSuffix: '',
   ...change,
 });
-const decide = (of: SwitchObservation, events: Parameters<typeof acted>[1][] = []) =>
+const decide = (of: SwitchObservation, events: Parameters<typeof stepActing>[1][] = []) =>
   switchTraffic.decide(of, {
-    ...contextOf('switch-traffic', 130, { events: events.map((act) => acted('switch-traffic', act, 110)) }),
+    ...buildStepContext('switch-traffic', 130, { events: events.map((act) => stepActing('switch-traffic', act, 110)) }),
   } as StepContext);
 
 describe('switchTraffic.decide', () => {
   test('switches traffic when no resolver answers', () => {
-    expect(actsIn(decide(seen({ routing: unknown('silent'), isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
+    expect(listDecidedActs(decide(seen({ routing: unknown('silent'), isSet: false, changes: [flag] })))).toEqual([
+      PUT_FLAG,
+    ]);
   });
   test('writes the S3 flag when DNS already points to the standby', () => {
-    expect(actsIn(decide(seen({ isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
+    expect(listDecidedActs(decide(seen({ isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
   });
   test('writes the S3 flag again when it was removed', () => {
-    expect(actsIn(decide(seen({ isSet: false, changes: [flag] }), [PUT_FLAG]))).toEqual([PUT_FLAG]);
+    expect(listDecidedActs(decide(seen({ isSet: false, changes: [flag] }), [PUT_FLAG]))).toEqual([PUT_FLAG]);
   });
   test.each([
     ['home', 'users to us-east-1'],
@@ -59,10 +61,11 @@ describe('switchTraffic.decide', () => {
   test('waits while an unresponsive resolver may still cache the old record', () => {
     const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
     const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: '/change/C1' } } as const;
-    const events = [timed({ type: 'step-noted', by: 'step:switch-traffic', data }, 110)];
+    const events = [eventAt({ type: 'step-noted', by: 'step:switch-traffic', data }, 110)];
     const decideAt = (seconds: number) =>
-      switchTraffic.decide(seen({ routing }), contextOf('switch-traffic', seconds, { events }) as StepContext).do;
-    const expiresAt_s = 110 + DNS_PROPAGATION_S + requireZone(shop().traffic).ttl_s;
+      switchTraffic.decide(seen({ routing }), buildStepContext('switch-traffic', seconds, { events }) as StepContext)
+        .do;
+    const expiresAt_s = 110 + DNS_PROPAGATION_S + requireZone(getShop().traffic).ttl_s;
     expect([decideAt(expiresAt_s), decideAt(expiresAt_s + 1)]).toEqual(['wait', 'done']);
   });
   test('switch-traffic finishes when resolvers return the standby', () => {
@@ -84,19 +87,19 @@ describe('a writer that was moved back by hand', () => {
     ],
   });
   async function checkAfter(sinceMove_s: number, DescribeGlobalClusters: object, promotionData?: object) {
-    connect();
+    stubNetwork();
     const calls = fakeAws({
       HeadObject: Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } }),
       GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled: false, Inverted: true } } },
       DescribeGlobalClusters,
     });
-    const events = [ended('promote-database', 100, 'done', promotionData)];
+    const events = [stepDone('promote-database', 100, 'done', promotionData)];
     const context = {
-      ...contextOf('switch-traffic', 100 + sinceMove_s, { events }),
-      configuredApp: shop(),
+      ...buildStepContext('switch-traffic', 100 + sinceMove_s, { events }),
+      configuredApp: getShop(),
     } as StepContext;
     const decision = switchTraffic.decide(await switchTraffic.observe(context), context);
-    return { decision, rdsCalls: namesOf(calls).filter((name) => name.includes('GlobalClusters')) };
+    return { decision, rdsCalls: listCallNames(calls).filter((name) => name.includes('GlobalClusters')) };
   }
   test('does not move users when RDS shows the writer back at home', async () => {
     expect(await checkAfter(90, withWriterIn(HOME))).toEqual({
@@ -125,7 +128,7 @@ describe('an unreachable Route 53 API', () => {
     [{ isIntermittent: true }, 'wait'],
     [{}, 'done'],
   ] as const)('trusts the health check of a failing home only if it fails steadily: %j', (share, verb) => {
-    const context = contextOf('switch-traffic', 130) as StepContext;
+    const context = buildStepContext('switch-traffic', 130) as StepContext;
     const parts = [{ part: 'frontDoor', verdict: 'impaired', says: 'HTTP 503', since: null, ...share }] as const;
     const facts = { ...context.operation.facts, verdict: 'impaired', home: { parts, lookedAt: [] } } as const;
     expect(switchTraffic.decide(silent, { ...context, operation: { ...context.operation, facts } }).do).toBe(verb);
@@ -147,21 +150,21 @@ describe('an unreachable Route 53 API', () => {
     expect(decide({ ...silent, routing })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });
   test('restarts the time limit once Route 53 accepts the DNS change', () => {
-    const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
-      const { app, operation } = contextOf('switch-traffic', seconds, events) as unknown as StepContext;
+    const limit = (seconds: number, events: Parameters<typeof buildStepContext>[2]) => {
+      const { app, operation } = buildStepContext('switch-traffic', seconds, events) as unknown as StepContext;
       return switchTraffic.getTimeLimit_s(app, operation);
     };
     const act: Act = { kind: 'point-names', names: [], target: 'standby' };
     const note = { kind: 'record-change-accepted', change: '/change/C1' } as const;
     const data = { step: 'switch-traffic', note } as const;
-    const taken = timed({ type: 'step-noted', by: 'step:switch-traffic', data }, 2_500);
-    expect(limit(130, { events: [acted('switch-traffic', act, 110)] })).toBe(900);
-    expect(limit(2_600, { events: [acted('switch-traffic', act, 110), taken] })).toBe(900 + 2_390);
+    const taken = eventAt({ type: 'step-noted', by: 'step:switch-traffic', data }, 2_500);
+    expect(limit(130, { events: [stepActing('switch-traffic', act, 110)] })).toBe(900);
+    expect(limit(2_600, { events: [stepActing('switch-traffic', act, 110), taken] })).toBe(900 + 2_390);
   });
 });
 
 describe('record sets', () => {
-  const { blog: app } = config().applications;
+  const { blog: app } = buildTestConfig().applications;
   if (app === undefined) throw new Error('muster.yaml has no application blog');
   const alias = (target: string, more: object = {}) => ({
     Name: 'blog.example.com.',
@@ -222,7 +225,7 @@ describe('record sets', () => {
 
 describe('the health check override', () => {
   test('tries to force the health check unhealthy after writing the S3 flag', () => {
-    expect(actsIn(decide(seen({ changes: [pin] }), [PUT_FLAG]))).toEqual([PIN]);
+    expect(listDecidedActs(decide(seen({ changes: [pin] }), [PUT_FLAG]))).toEqual([PIN]);
   });
   test('switch-traffic finishes when forcing the health check unhealthy had no effect', () => {
     const tried = [PUT_FLAG, PIN];
@@ -231,22 +234,25 @@ describe('the health check override', () => {
 });
 
 test('without a database, writing the S3 flag is the point of no return', () => {
-  const closes = (app: ReturnType<typeof shop>) => {
-    const context = contextOf('switch-traffic', 130, { app, from: planned('lost', { app }) }) as StepContext;
-    return changesOf(switchTraffic.decide(seen({ changes: [flag, pin] }), context)).map((one) => one.closesAbort);
+  const closes = (app: ReturnType<typeof getShop>) => {
+    const context = buildStepContext('switch-traffic', 130, {
+      app,
+      from: buildPlanAndFacts('lost', { app }),
+    }) as StepContext;
+    return listChanges(switchTraffic.decide(seen({ changes: [flag, pin] }), context)).map((one) => one.closesAbort);
   };
-  expect(closes({ ...shop(), database: { kind: 'none' } })).toEqual([true, undefined]);
-  expect(closes(shop())).toEqual([undefined, undefined]);
+  expect(closes({ ...getShop(), database: { kind: 'none' } })).toEqual([true, undefined]);
+  expect(closes(getShop())).toEqual([undefined, undefined]);
 });
 
 describe('a failback', () => {
   afterEach(() => vi.restoreAllMocks());
-  function contextAt(seconds: number, events: ReturnType<typeof timed>[] = []): StepContext {
-    const context = contextOf('switch-traffic', seconds, { events, from: planned('healthy') });
+  function contextAt(seconds: number, events: ReturnType<typeof eventAt>[] = []): StepContext {
+    const context = buildStepContext('switch-traffic', seconds, { events, from: buildPlanAndFacts('healthy') });
     const { plan } = context.operation;
     const traffic = { ...plan.traffic, flag: 'lifted' } as const;
     const operation = { ...context.operation, plan: { ...plan, from: STANDBY, to: HOME, traffic } };
-    return { ...context, configuredApp: shop(), operation } as StepContext;
+    return { ...context, configuredApp: getShop(), operation } as StepContext;
   }
   test.each([
     [true, true, ['remove-flag', 'unpin-health-check']],
@@ -256,7 +262,7 @@ describe('a failback', () => {
   ])(
     'a failback removes the S3 flag (present: %s) and health check override (present: %s)',
     async (hasFlag, Disabled, kinds) => {
-      connect();
+      stubNetwork();
       const missing = Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } });
       const calls = fakeAws({
         HeadObject: hasFlag ? {} : missing,
@@ -264,17 +270,17 @@ describe('a failback', () => {
       });
       const { changes } = await switchTraffic.observe(contextAt(130));
       expect(changes.map(({ act }) => act.kind)).toEqual(kinds);
-      expect(namesOf(calls)).toContain(`${STANDBY} HeadObject`);
+      expect(listCallNames(calls)).toContain(`${STANDBY} HeadObject`);
     },
   );
   test('a failback restores a health check that force-home.sh has disabled', async () => {
-    connect();
+    stubNetwork();
     fakeAws({ HeadObject: {}, GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled: true } } } });
     const { changes } = await switchTraffic.observe(contextAt(130));
     expect(changes.map(({ change }) => change?.before)).toEqual(['present', 'held-home']);
   });
   test('a failback deletes the S3 flag and enables the inverted health check again', async () => {
-    connect();
+    stubNetwork();
     const HealthCheck = { HealthCheckConfig: { Disabled: true, Inverted: true } };
     fakeAws({ HeadObject: {}, GetHealthCheck: { HealthCheck } });
     const { changes } = await switchTraffic.observe(contextAt(130));
@@ -297,7 +303,12 @@ describe('a failback', () => {
     const sets = [{ after: { Name: 'shop.example.com.', Type: 'A', ...routing } }];
     const change = { resource: { kind: 'record', name: 'x' }, region: 'global', before: '', after: '', sets } as const;
     const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: 'c' } } as const;
-    const events = [acted('switch-traffic', PUT_FLAG, 110, change), timed({ type: 'step-noted', by: 'x', data }, 110)];
-    expect(isTrafficSharedAgain(contextAt(110 + requireZone(shop().traffic).ttl_s + after_s, events))).toBe(isShared);
+    const events = [
+      stepActing('switch-traffic', PUT_FLAG, 110, change),
+      eventAt({ type: 'step-noted', by: 'x', data }, 110),
+    ];
+    expect(isTrafficSharedAgain(contextAt(110 + requireZone(getShop().traffic).ttl_s + after_s, events))).toBe(
+      isShared,
+    );
   });
 });

@@ -10,34 +10,34 @@ import { type SwitchObservation, switchTraffic } from '../../../../lambdas/steps
 import { evaluateBothRegions } from '../../../../lambdas/steps/verify/both-regions.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
 import { byAccelerator, withoutRegionHeader } from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { PUT_FLAG, resource } from '../../../core/acts.ts';
+import { PUT_FLAG, parseResource } from '../../../core/acts.ts';
 import {
   approvedOperation,
-  config,
+  buildPlanAndFacts,
+  buildTestConfig,
+  eventAt,
+  getShop,
   HOME,
   HOME_CLUSTER,
-  later,
-  planned,
   STANDBY,
-  shop,
-  timed,
+  timeAt,
 } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf, no } from '../../aws.ts';
-import { connect, net } from '../../web.ts';
-import { acted, ended } from '../fixture.ts';
-import { looking } from '../observe-context.ts';
+import { clientError, fakeAws, listInputs } from '../../aws.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { stepActing, stepDone } from '../fixture.ts';
+import { buildObserveContext } from '../observe-context.ts';
 import { switchChange } from '../switch-change.ts';
 
-const app = shop();
-const lost = planned('lost');
-const { context: base } = looking('switch-traffic', 100);
-type Events = readonly ReturnType<typeof timed>[];
+const app = getShop();
+const lost = buildPlanAndFacts('lost');
+const { context: base } = buildObserveContext('switch-traffic', 100);
+type Events = readonly ReturnType<typeof eventAt>[];
 
 /** The step began at second 100. */
 function promoteAt(seconds: number, events: Events = []): StepContext {
   const operation = approvedOperation(events, lost);
   const state = operation.steps.get('switch-traffic');
-  return { ...base, operation, state, now_ms: Date.parse(later(seconds)), elapsed_s: seconds - 100 };
+  return { ...base, operation, state, now_ms: Date.parse(timeAt(seconds)), elapsed_s: seconds - 100 };
 }
 function failbackAt(seconds: number, events: Events = []): StepContext {
   const context = promoteAt(seconds, events);
@@ -48,10 +48,15 @@ function failbackAt(seconds: number, events: Events = []): StepContext {
 const PIN: Act = { kind: 'pin-health-check', healthCheck: '5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f' };
 const POINT: Act = { kind: 'point-names', names: [], target: 'standby' };
 const noted = (note: Note, seconds: number) =>
-  timed({ type: 'step-noted', by: 'step:switch-traffic', data: { step: 'switch-traffic', note } }, seconds);
+  eventAt({ type: 'step-noted', by: 'step:switch-traffic', data: { step: 'switch-traffic', note } }, seconds);
 const accepted = (seconds: number) => noted({ kind: 'record-change-accepted', change: '/change/C1' }, seconds);
 const changedFrom = (before: string, act: Act, seconds: number) =>
-  acted('switch-traffic', act, seconds, { resource: resource('health-check hc'), region: 'global', before, after: '' });
+  stepActing('switch-traffic', act, seconds, {
+    resource: parseResource('health-check hc'),
+    region: 'global',
+    before,
+    after: '',
+  });
 const seen = (answer: TrafficObserved['answer'], more: Partial<SwitchObservation> = {}): SwitchObservation => ({
   routing: known({ answer, addresses: ['192.0.2.1'] }),
   isSet: true,
@@ -63,7 +68,7 @@ const healthCheck = (Disabled: boolean, Inverted: boolean) => ({
   HealthCheck: { HealthCheckConfig: { Disabled, Inverted } },
 });
 function routeUsersTo(address: '192.0.2.1' | '203.0.113.1'): void {
-  net.resolve = (_, name) => {
+  fakeNetwork.resolve = (_, name) => {
     if (name.endsWith('.example.com')) return [address];
     return [name.includes('-usw2.') ? '203.0.113.1' : '192.0.2.1'];
   };
@@ -71,7 +76,7 @@ function routeUsersTo(address: '192.0.2.1' | '203.0.113.1'): void {
 const decideAfterLook = async (context: StepContext) =>
   switchTraffic.decide(await switchTraffic.observe(context), context);
 
-beforeEach(connect);
+beforeEach(stubNetwork);
 afterEach(() => vi.restoreAllMocks());
 
 describe('users who have not arrived', () => {
@@ -117,7 +122,10 @@ describe('users moved by a health check before the S3 flag is written', () => {
     ['have arrived if home is fenced', 'healthy', 'done', 105, 'done'],
     ['have arrived if home is lost', 'lost', 'unconfirmed', 105, 'done'],
   ] as const)('users moved by a health check %s', (_, verdict, fenceOutcome, seconds, verb) => {
-    const context = promoteAt(seconds, [ended('fence', 90, fenceOutcome), acted('switch-traffic', PUT_FLAG, 101)]);
+    const context = promoteAt(seconds, [
+      stepDone('fence', 90, fenceOutcome),
+      stepActing('switch-traffic', PUT_FLAG, 101),
+    ]);
     const operation = { ...context.operation, facts: { ...context.operation.facts, verdict } };
     const traffic = { ...app.traffic, homeCheckId: 'home-check' };
     expect(switchTraffic.decide(seen('standby'), { ...context, operation, app: { ...app, traffic } }).do).toBe(verb);
@@ -126,29 +134,29 @@ describe('users moved by a health check before the S3 flag is written', () => {
 
 describe('a planned move whose home still serves', () => {
   function decideAt105(traffic: StepContext['app']['traffic'], events: Events) {
-    const operation = approvedOperation(events, planned('healthy'));
+    const operation = approvedOperation(events, buildPlanAndFacts('healthy'));
     const context = { ...promoteAt(105), operation, state: operation.steps.get('switch-traffic') };
     return switchTraffic.decide(seen('standby'), { ...context, app: { ...app, traffic } }).do;
   }
   const withHomeCheck = { ...app.traffic, homeCheckId: 'home-check' };
-  const flagWritten = acted('switch-traffic', PUT_FLAG, 101);
+  const flagWritten = stepActing('switch-traffic', PUT_FLAG, 101);
 
   test('waits for the flag to take effect only if a second health check can move users', () => {
     expect(decideAt105(withHomeCheck, [flagWritten])).toBe('wait');
     expect(decideAt105(app.traffic, [flagWritten])).toBe('done');
   });
   test('also waits for the TTL if the fence is unconfirmed', () => {
-    const flagInEffect = acted('switch-traffic', PUT_FLAG, 70);
+    const flagInEffect = stepActing('switch-traffic', PUT_FLAG, 70);
     expect(decideAt105(withHomeCheck, [flagInEffect])).toBe('done');
-    expect(decideAt105(withHomeCheck, [ended('fence', 65, 'unconfirmed'), flagInEffect])).toBe('wait');
+    expect(decideAt105(withHomeCheck, [stepDone('fence', 65, 'unconfirmed'), flagInEffect])).toBe('wait');
   });
   test('does not wait after stop-writes has stopped home’s services', () => {
-    expect(decideAt105(withHomeCheck, [ended('stop-writes', 90, 'done'), flagWritten])).toBe('done');
+    expect(decideAt105(withHomeCheck, [stepDone('stop-writes', 90, 'done'), flagWritten])).toBe('done');
   });
   test('counts the wait from the flag that early-traffic wrote, not from the later pin', () => {
-    const pinned = acted('switch-traffic', PIN, 101);
-    expect(decideAt105(withHomeCheck, [acted('early-traffic', PUT_FLAG, 10), pinned])).toBe('done');
-    expect(decideAt105(withHomeCheck, [acted('early-traffic', PUT_FLAG, 95), pinned])).toBe('wait');
+    const pinned = stepActing('switch-traffic', PIN, 101);
+    expect(decideAt105(withHomeCheck, [stepActing('early-traffic', PUT_FLAG, 10), pinned])).toBe('done');
+    expect(decideAt105(withHomeCheck, [stepActing('early-traffic', PUT_FLAG, 95), pinned])).toBe('wait');
   });
   test.each([
     ['waits if the old record set had a health check', { SetIdentifier: 'home', HealthCheckId: 'check' }, 'wait'],
@@ -157,10 +165,16 @@ describe('a planned move whose home still serves', () => {
   ])('%s', (_, routing, verb) => {
     const set = { Name: 'shop.example.com', Type: 'A' } as const;
     const sets = [{ before: { ...set, ...routing }, after: set }];
-    const change = { resource: resource('record shop.example.com'), region: 'global', before: '', after: '', sets };
-    expect(decideAt105(recordTraffic(app.traffic), [acted('switch-traffic', POINT, 101, change), accepted(101)])).toBe(
-      verb,
-    );
+    const change = {
+      resource: parseResource('record shop.example.com'),
+      region: 'global',
+      before: '',
+      after: '',
+      sets,
+    };
+    expect(
+      decideAt105(recordTraffic(app.traffic), [stepActing('switch-traffic', POINT, 101, change), accepted(101)]),
+    ).toBe(verb);
   });
 });
 
@@ -171,7 +185,7 @@ describe('the S3 flag', () => {
   ])('reads the S3 flag only until it is seen (seen: %s, reads: %i)', async (isSet, reads) => {
     const calls = fakeAws({ HeadObject: {} });
     await switchTraffic.observe(base, { observation: seen('home', { isSet }), at_ms: base.now_ms - 1_000 });
-    expect(inputsOf(calls, 'HeadObject')).toHaveLength(reads);
+    expect(listInputs(calls, 'HeadObject')).toHaveLength(reads);
   });
   test('does not report the health check as forced unhealthy without the S3 flag', () => {
     expect(switchTraffic.decide(seen('standby', { isSet: false }), base)).toHaveProperty('data', { pinned: false });
@@ -181,25 +195,27 @@ describe('the S3 flag', () => {
 describe('a writer that is back in the region that was left', () => {
   const GlobalClusters = [{ GlobalClusterMembers: [{ DBClusterArn: HOME_CLUSTER, IsWriter: true }] }];
   test.each([
-    ['does not write the S3 flag when the writer is back at home', no('NotFound'), 'done', 'wait'],
-    ['does not write the S3 flag when a manual promotion was reverted', no('NotFound'), 'adopted', 'wait'],
-    ['ignores the writer’s region when the promotion was skipped', no('NotFound'), 'skipped', 'change'],
+    ['does not write the S3 flag when the writer is back at home', clientError('NotFound'), 'done', 'wait'],
+    ['does not write the S3 flag when a manual promotion was reverted', clientError('NotFound'), 'adopted', 'wait'],
+    ['ignores the writer’s region when the promotion was skipped', clientError('NotFound'), 'skipped', 'change'],
     ['ignores the writer’s region when the S3 flag already exists', {}, 'done', 'change'],
   ] as const)('switch-traffic %s', async (_, HeadObject, outcome, verb) => {
     fakeAws({ HeadObject, DescribeGlobalClusters: { GlobalClusters } });
-    expect((await decideAfterLook(promoteAt(130, [ended('promote-database', 100, outcome)]))).do).toBe(verb);
+    expect((await decideAfterLook(promoteAt(130, [stepDone('promote-database', 100, outcome)]))).do).toBe(verb);
   });
   test('does not check the writer’s region once no traffic change remains', async () => {
     routeUsersTo('203.0.113.1');
     const calls = fakeAws({ HeadObject: {}, GetHealthCheck: healthCheck(true, true) });
-    await switchTraffic.observe(promoteAt(130, [ended('promote-database', 100), acted('switch-traffic', PIN, 110)]));
-    expect(inputsOf(calls, 'DescribeGlobalClusters')).toEqual([]);
+    await switchTraffic.observe(
+      promoteAt(130, [stepDone('promote-database', 100), stepActing('switch-traffic', PIN, 110)]),
+    );
+    expect(listInputs(calls, 'DescribeGlobalClusters')).toEqual([]);
   });
 });
 
 describe('a change that the reconciler can make later', () => {
   const point = switchChange(POINT, { isDeferrable: true });
-  const tried = [acted('switch-traffic', POINT, 101), acted('switch-traffic', PUT_FLAG, 101)];
+  const tried = [stepActing('switch-traffic', POINT, 101), stepActing('switch-traffic', PUT_FLAG, 101)];
   const partly = known<TrafficObserved>({ answer: 'standby', addresses: [], isIncomplete: true });
   test('defers a DNS change to the reconciler after 30 seconds if all users have moved', () => {
     const decision = switchTraffic.decide(seen('standby', { isSet: false, changes: [point] }), promoteAt(130, tried));
@@ -234,15 +250,15 @@ describe('a DNS change that Route 53 accepted', () => {
     routeUsersTo('192.0.2.1');
     const calls = fakeAws({ ListResourceRecordSets: { ResourceRecordSets: [] } });
     await switchTraffic.observe({ ...promoteAt(seconds, events), app: blog, configuredApp: blog });
-    expect(inputsOf(calls, 'ListResourceRecordSets')).toHaveLength(reads);
+    expect(listInputs(calls, 'ListResourceRecordSets')).toHaveLength(reads);
   });
   test.each([
     ['the time since the step started', {}, 400],
-    ['the time since an unlimited wait ended', { waitEndedAt: later(300) }, 200],
-    ['the time since the last Retry', { waitEndedAt: later(300), resumedAt: later(450) }, 50],
-    ['nothing if Retry came later', { resumedAt: later(600) }, 0],
+    ['the time since an unlimited wait ended', { waitEndedAt: timeAt(300) }, 200],
+    ['the time since the last Retry', { waitEndedAt: timeAt(300), resumedAt: timeAt(450) }, 50],
+    ['nothing if Retry came later', { resumedAt: timeAt(600) }, 0],
   ])('an accepted DNS change extends the time limit by %s', (_, times, extension_s) => {
-    const { operation, state } = promoteAt(700, [acted('switch-traffic', POINT, 100), accepted(500)]);
+    const { operation, state } = promoteAt(700, [stepActing('switch-traffic', POINT, 100), accepted(500)]);
     const steps = new Map(state && [[state.step, { ...state, ...times }]]);
     expect(switchTraffic.getTimeLimit_s(app, { ...operation, steps })).toBe(900 + extension_s);
   });
@@ -266,14 +282,14 @@ describe('a failback', () => {
     ['pinned', 1, 'done'],
   ])('a failback that reset a `%s` health check %i s ago decides `%s`', async (before, after_s, verb) => {
     routeUsersTo('203.0.113.1');
-    fakeAws({ HeadObject: no('NotFound'), GetHealthCheck: healthCheck(false, true) });
+    fakeAws({ HeadObject: clientError('NotFound'), GetHealthCheck: healthCheck(false, true) });
     const unpin = changedFrom(before, { kind: 'unpin-health-check', healthCheck: 'hc' }, 110);
     expect((await decideAfterLook(failbackAt(110 + after_s, [unpin]))).do).toBe(verb);
   });
 
   const sets = [{}, { Weight: 50 }].map((routing) => ({ after: { Name: 'shop.example.com.', Type: 'A', ...routing } }));
-  const change = { resource: resource('record shop'), region: 'global', before: '', after: '', sets };
-  const restored = [acted('switch-traffic', POINT, 110, change), accepted(110)];
+  const change = { resource: parseResource('record shop'), region: 'global', before: '', after: '', sets };
+  const restored = [stepActing('switch-traffic', POINT, 110, change), accepted(110)];
   test('a failback finishes with users in both regions when a restored record is weighted', () => {
     const decision = switchTraffic.decide(seen('mixed'), failbackAt(400, restored));
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { pinned: false, isShared: true } });
@@ -307,7 +323,7 @@ describe.each([
     expect([decideAt(219), decideAt(220)]).toEqual([verb, 'done']);
   });
   test('after switch-traffic is skipped, only failover records pass the final check', async () => {
-    const { regressions } = await observeGoal(contextAt(130, [ended('switch-traffic', 120, 'skipped')]));
+    const { regressions } = await observeGoal(contextAt(130, [stepDone('switch-traffic', 120, 'skipped')]));
     expect(regressions).toHaveLength(verb === 'wait' ? 1 : 0);
   });
 });
@@ -332,7 +348,10 @@ test.each([
   'allows Global Accelerator 30 seconds unless home is unhealthy (second %i, unhealthy %j: `%s`)',
   (seconds, avoidedRegions, expected) => {
     const turned = changedFrom('dials', { kind: 'set-switch', name: 'traffic', to: STANDBY }, 100);
-    const context = { ...promoteAt(seconds, [turned]), app: shop(withoutRegionHeader(byAccelerator(config()))) };
+    const context = {
+      ...promoteAt(seconds, [turned]),
+      app: getShop(withoutRegionHeader(byAccelerator(buildTestConfig()))),
+    };
     const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], avoidedRegions });
     expect(switchTraffic.decide(seen('standby', { routing }), context).do).toBe(expected);
   },

@@ -10,10 +10,10 @@ import {
   switchWorkers,
   type WorkerPairObservation,
 } from '../../../../lambdas/steps/switch-workers/step.ts';
-import { resource } from '../../../core/acts.ts';
-import { planned, shop, timed } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
-import { actsIn, changesOf, contextOf, remembered, silent, throttled } from '../fixture.ts';
+import { parseResource } from '../../../core/acts.ts';
+import { buildPlanAndFacts, eventAt, getShop } from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
+import { buildStepContext, listActingEvents, listChanges, listDecidedActs, silent, throttled } from '../fixture.ts';
 
 const rule: WorkerConfig = {
   kind: 'eventbridge-rule',
@@ -33,8 +33,8 @@ const one = (standby: string, of: HomeWorkerResult, worker: WorkerConfig = rule)
   standby: known(toWorkerObservation(standby)),
   home: of,
 });
-const at = (seconds: number, events = {}) => contextOf('switch-workers', seconds, events);
-const worker = resource('eventbridge-rule nightly');
+const at = (seconds: number, events = {}) => buildStepContext('switch-workers', seconds, events);
+const worker = parseResource('eventbridge-rule nightly');
 const ENABLE: Act = { kind: 'enable-worker', worker, region: 'us-west-2', place: 'default/nightly-usw2' };
 const DISABLE: Act = { kind: 'disable-worker', worker, region: 'us-east-1', place: 'default/nightly-use1' };
 
@@ -53,7 +53,7 @@ describe('a worker’s state in AWS', () => {
 });
 
 test('switch-workers does not apply to an application without workers', () => {
-  expect(switchWorkers.definition.describe(planned().plan, { ...shop(), workers: [] })).toEqual({
+  expect(switchWorkers.definition.describe(buildPlanAndFacts().plan, { ...getShop(), workers: [] })).toEqual({
     applies: false,
     why: expect.any(String),
   });
@@ -62,11 +62,11 @@ test('switch-workers does not apply to an application without workers', () => {
 describe('switch-workers with a reachable home region', () => {
   const first = decideWorkers([one('DISABLED', home('ENABLED'))], at(100));
   test('home’s worker is disabled before the standby’s is enabled', () => {
-    expect(actsIn(first)).toEqual([DISABLE]);
-    const events = remembered('switch-workers', first, 100);
+    expect(listDecidedActs(first)).toEqual([DISABLE]);
+    const events = listActingEvents('switch-workers', first, 100);
     const second = decideWorkers([one('DISABLED', home('DISABLED'))], at(101, { events }));
-    expect(actsIn(second)).toEqual([ENABLE]);
-    expect(changesOf(second)[0]?.change).toEqual({
+    expect(listDecidedActs(second)).toEqual([ENABLE]);
+    expect(listChanges(second)[0]?.change).toEqual({
       resource: worker,
       region: 'us-west-2',
       before: 'DISABLED',
@@ -74,16 +74,19 @@ describe('switch-workers with a reachable home region', () => {
     });
   });
   test('enables the standby’s worker after one failed attempt to disable home’s', () => {
-    const events = remembered('switch-workers', first, 100);
-    expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(101, { events })))).toEqual([ENABLE, DISABLE]);
+    const events = listActingEvents('switch-workers', first, 100);
+    expect(listDecidedActs(decideWorkers([one('DISABLED', home('ENABLED'))], at(101, { events })))).toEqual([
+      ENABLE,
+      DISABLE,
+    ]);
   });
   test('stops trying to disable home’s workers after three seconds', () => {
-    const events = remembered('switch-workers', first, 100);
-    expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(103, { events })))).toEqual([ENABLE]);
-    expect(actsIn(decideWorkers([one('DISABLED', home('ENABLED'))], at(103)))).toEqual([ENABLE]);
+    const events = listActingEvents('switch-workers', first, 100);
+    expect(listDecidedActs(decideWorkers([one('DISABLED', home('ENABLED'))], at(103, { events })))).toEqual([ENABLE]);
+    expect(listDecidedActs(decideWorkers([one('DISABLED', home('ENABLED'))], at(103)))).toEqual([ENABLE]);
   });
   test('the step is done when the standby’s worker is enabled and home’s is not', () => {
-    const events = remembered('switch-workers', first, 100);
+    const events = listActingEvents('switch-workers', first, 100);
     const decision = decideWorkers([one('ENABLED', home('DISABLED'))], at(102, { events }));
     expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { stranded: [] } });
   });
@@ -126,12 +129,12 @@ describe('a schedule that has another role than muster.yaml says', () => {
 
   test('skips and reports a schedule whose role differs from muster.yaml', () => {
     const both = [inStandby, one('DISABLED', home('DISABLED'))];
-    expect(actsIn(decideWorkers(both, at(100)))).toEqual([ENABLE]);
+    expect(listDecidedActs(decideWorkers(both, at(100)))).toEqual([ENABLE]);
     const later = [inStandby, one('ENABLED', home('DISABLED'))];
     expect(decideWorkers(later, at(101))).toMatchObject({
       do: 'done',
       outcome: 'unconfirmed',
-      detail: naming('nightly', 'hourly', WHY),
+      detail: textContaining('nightly', 'hourly', WHY),
       data: { stranded: [], idle: [{ worker: 'hourly', why: WHY }] },
     });
   });
@@ -148,7 +151,7 @@ describe('a schedule that has another role than muster.yaml says', () => {
     };
     expect(decideWorkers([stays], at(101))).toMatchObject({
       outcome: 'unconfirmed',
-      data: { stranded: [{ worker: 'hourly', why: naming(WHY) }] },
+      data: { stranded: [{ worker: 'hourly', why: textContaining(WHY) }] },
     });
   });
 });
@@ -156,7 +159,7 @@ describe('a schedule that has another role than muster.yaml says', () => {
 describe('switch-workers with an unreachable home region', () => {
   const lost: HomeWorkerResult = { kind: 'failed', failure: silent };
   test('enables the standby’s worker immediately when home does not answer', () => {
-    expect(actsIn(decideWorkers([one('DISABLED', lost)], at(100)))).toEqual([ENABLE]);
+    expect(listDecidedActs(decideWorkers([one('DISABLED', lost)], at(100)))).toEqual([ENABLE]);
   });
   test.each([
     ['silent', lost, 'us-east-1'],
@@ -168,20 +171,20 @@ describe('switch-workers with an unreachable home region', () => {
     expect(decision).toMatchObject({
       do: 'done',
       outcome: 'unconfirmed',
-      data: { stranded: [{ worker: 'nightly', why: naming(why) }] },
-      detail: naming('us-east-1', 'nightly', why),
+      data: { stranded: [{ worker: 'nightly', why: textContaining(why) }] },
+      detail: textContaining('us-east-1', 'nightly', why),
     });
   });
   test('calls to home get three seconds in total, plus one to confirm a change', () => {
     expect(getHomeCallTimeout_ms(at(100))).toBe(3_000);
     expect(getHomeCallTimeout_ms(at(102))).toBe(1_000);
     expect(getHomeCallTimeout_ms(at(104))).toBe(0);
-    const events = remembered('switch-workers', decideWorkers([one('DISABLED', home('ENABLED'))], at(100)), 100);
+    const events = listActingEvents('switch-workers', decideWorkers([one('DISABLED', home('ENABLED'))], at(100)), 100);
     expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(1_000);
-    const there = remembered('switch-workers', decideWorkers([one('DISABLED', lost)], at(100)), 100);
+    const there = listActingEvents('switch-workers', decideWorkers([one('DISABLED', lost)], at(100)), 100);
     expect(getHomeCallTimeout_ms(at(104, { events: there }))).toBe(0);
     // In a planned move it answers.
-    expect(getHomeCallTimeout_ms(at(104, { from: planned('healthy') }))).toBe(1_000);
+    expect(getHomeCallTimeout_ms(at(104, { from: buildPlanAndFacts('healthy') }))).toBe(1_000);
   });
   test.each([
     ['fenced', 1_000],
@@ -189,7 +192,7 @@ describe('switch-workers with an unreachable home region', () => {
   ] as const)(
     'if the reconciler last found home `%s`, a late call to home has a timeout of %i ms',
     (fence, timeout_ms) => {
-      const events = [timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, 90)];
+      const events = [eventAt({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, 90)];
       expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(timeout_ms);
     },
   );
@@ -200,12 +203,12 @@ describe('the standby’s worker', () => {
   test('waits without another call while the standby’s worker is `Enabling`', () => {
     expect(decideWorkers([one('Enabling', gone, queue)], at(110))).toEqual({
       do: 'wait',
-      why: naming('orders', 'Enabling'),
+      why: textContaining('orders', 'Enabling'),
     });
   });
   test('enables the other workers while waiting for one that cannot be read', () => {
     const unseen: WorkerPairObservation = { worker: queue, standby: unknown('silent'), home: gone };
-    expect(actsIn(decideWorkers([one('DISABLED', gone), unseen], at(110)))).toEqual([ENABLE]);
+    expect(listDecidedActs(decideWorkers([one('DISABLED', gone), unseen], at(110)))).toEqual([ENABLE]);
     expect(decideWorkers([one('ENABLED', gone), unseen], at(110))).toMatchObject({ do: 'wait' });
   });
 });

@@ -3,11 +3,11 @@ import type { WorkerConfig } from '../../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { toWorkerObservation } from '../../../../lambdas/aws/workers.ts';
 import { getHomeCallTimeout_ms, switchWorkers } from '../../../../lambdas/steps/switch-workers/step.ts';
-import { HOME, STANDBY, service, timed } from '../../../core/fixture.ts';
-import { fakeAws, namesOf } from '../../aws.ts';
-import { actsIn, remembered } from '../fixture.ts';
-import { lost } from '../promotion.ts';
-import { createContext, type History, SHOP } from '../promotion-events.ts';
+import { eventAt, HOME, observedService, STANDBY } from '../../../core/fixture.ts';
+import { fakeAws, listCallNames } from '../../aws.ts';
+import { listActingEvents, listDecidedActs } from '../fixture.ts';
+import { FORCED_PROMOTE } from '../promotion.ts';
+import { buildPromotionContext, type History, SHOP } from '../promotion-events.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -30,25 +30,28 @@ const pair = (worker: WorkerConfig, home: string, standby: string, blocker?: str
   home: { kind: 'seen', value: toWorkerObservation(home) } as const,
   standby: known({ ...toWorkerObservation(standby), ...(blocker === undefined ? {} : { blocker }) }),
 });
-const IDLE = { service: ORDERS, standby: known(service({ name: 'orders', min: 0, desired: 0, max: 2, running: 0 })) };
-const STARTED = { service: ORDERS, standby: known(service({ name: 'orders', min: 3, desired: 3, max: 12 })) };
+const IDLE = {
+  service: ORDERS,
+  standby: known(observedService({ name: 'orders', min: 0, desired: 0, max: 2, running: 0 })),
+};
+const STARTED = { service: ORDERS, standby: known(observedService({ name: 'orders', min: 3, desired: 3, max: 12 })) };
 const MOVED = pair(HOURLY, 'DISABLED', 'ENABLED');
 type Seen = Parameters<typeof switchWorkers.decide>[0];
 
 function at(seconds: number, events: History = []) {
-  const context = createContext(lost, events, seconds);
+  const context = buildPromotionContext(FORCED_PROMOTE, events, seconds);
   return { ...context, state: context.operation.steps.get('switch-workers') };
 }
 const decide = (seen: Seen, events: History = []) => switchWorkers.decide(seen, at(101, events));
-const remember = (seen: Seen) => remembered('switch-workers', decide(seen), 100);
+const remember = (seen: Seen) => listActingEvents('switch-workers', decide(seen), 100);
 
 test('tries to disable every home worker before enabling any in the standby', () => {
   const both = [pair(HOURLY, 'ENABLED', 'DISABLED'), pair(QUEUE, 'Enabled', 'Disabled')];
   const stopHourly = { kind: 'disable-worker', region: HOME, place: 'a/east' };
   const stopQueue = { kind: 'disable-worker', region: HOME, place: 'u1' };
-  expect(actsIn(decide(both))).toMatchObject([stopHourly, stopQueue]);
-  expect(actsIn(decide(both, remember(both.slice(0, 1))))).toMatchObject([stopQueue]);
-  expect(actsIn(decide(both, remember(both)))).toMatchObject([
+  expect(listDecidedActs(decide(both))).toMatchObject([stopHourly, stopQueue]);
+  expect(listDecidedActs(decide(both, remember(both.slice(0, 1))))).toMatchObject([stopQueue]);
+  expect(listDecidedActs(decide(both, remember(both)))).toMatchObject([
     { kind: 'enable-worker', region: STANDBY, place: 'b/west' },
     { kind: 'enable-worker', region: STANDBY, place: 'u2' },
     stopHourly,
@@ -57,7 +60,7 @@ test('tries to disable every home worker before enabling any in the standby', ()
 });
 
 test('starts scheduled workers and worker services in parallel', () => {
-  const listKinds = (seen: Seen) => actsIn(decide(seen)).map(({ kind }) => kind);
+  const listKinds = (seen: Seen) => listDecidedActs(decide(seen)).map(({ kind }) => kind);
   expect(listKinds([pair(HOURLY, 'DISABLED', 'DISABLED'), IDLE])).toEqual(['enable-worker', 'set-capacity']);
   expect(listKinds([pair(QUEUE, 'Disabled', 'Enabling'), IDLE])).toEqual(['set-capacity']);
 });
@@ -101,7 +104,7 @@ test.each<[string, Seen, Seen, object]>([
 
 test('calls home after the time limit only if it has answered before', () => {
   const [atHome, inStandby] = [remember([pair(HOURLY, 'ENABLED', 'ENABLED')]), remember([IDLE])];
-  const fence = timed({ type: 'fence-observed', by: 'x', data: { fence: 'unknown', detail: '' } }, 90);
+  const fence = eventAt({ type: 'fence-observed', by: 'x', data: { fence: 'unknown', detail: '' } }, 90);
   const contexts = [at(102.9), at(103), at(104, inStandby), at(104, [fence]), at(104, [...atHome, ...inStandby])];
   expect(contexts.map(getHomeCallTimeout_ms)).toEqual([500, 0, 0, 0, 1_000]);
 });
@@ -111,7 +114,7 @@ test('a worker service is started in the standby', async () => {
   const decision = decide([IDLE]);
   for (const { action } of decision.do === 'change' ? decision.changes : [])
     await switchWorkers.perform(action, at(101));
-  expect(namesOf(calls)).toEqual(['us-west-2 RegisterScalableTarget', 'us-west-2 UpdateService']);
+  expect(listCallNames(calls)).toEqual(['us-west-2 RegisterScalableTarget', 'us-west-2 UpdateService']);
 });
 
 test('the move continues after switch-workers has run for two minutes', () => {

@@ -1,14 +1,14 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { DrillConfig } from '../../../../core/base/config/drill.ts';
 import { testRecord } from '../../../../lambdas/steps/test-record/step.ts';
-import { shop } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf } from '../../aws.ts';
-import { connect, net } from '../../web.ts';
-import { looking } from '../observe-context.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { fakeAws, listInputs } from '../../aws.ts';
+import { fakeNetwork, stubNetwork } from '../../web.ts';
+import { buildObserveContext } from '../observe-context.ts';
 
 const NAME = 'standby-test.example.com';
 const drill: DrillConfig = { record: NAME, smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
-const app = { ...shop(), drill };
+const app = { ...getShop(), drill };
 const { home, standby } = app.traffic;
 
 afterEach(() => vi.restoreAllMocks());
@@ -20,11 +20,11 @@ test.each([
   ['203.0.113.2', 'pass'],
 ])('a test record that resolves to %s has the result %s', async (address, result) => {
   const addresses = { [NAME]: [address], [home.target]: ['192.0.2.1'], [standby.target]: ['203.0.113.1'] };
-  net.resolve = (_, name) => addresses[name];
-  connect();
+  fakeNetwork.resolve = (_, name) => addresses[name];
+  stubNetwork();
   const set = { Name: `${NAME}.`, Type: 'A', AliasTarget: { DNSName: standby.target } };
   fakeAws({ ListResourceRecordSets: { ResourceRecordSets: [set] } });
-  const { context } = looking('test-record', 200, { app });
+  const { context } = buildObserveContext('test-record', 200, { app });
   expect(testRecord.decide(await testRecord.observe(context), context)).toMatchObject({
     data: { checks: [{ result }] },
   });
@@ -33,7 +33,7 @@ test.each([
 test('a drill never replaces a record that people have created under its name', async () => {
   const set = { Name: `${NAME}.`, Type: 'A', AliasTarget: { DNSName: 'theirs.example' } };
   const calls = fakeAws({ ListResourceRecordSets: { ResourceRecordSets: [set] }, ChangeResourceRecordSets: {} });
-  const { context } = looking('test-record', 0, { app });
+  const { context } = buildObserveContext('test-record', 0, { app });
   expect(testRecord.decide(await testRecord.observe(context), context)).toMatchObject({
     do: 'done',
     data: { checks: [{ result: 'fail' }] },
@@ -41,7 +41,7 @@ test('a drill never replaces a record that people have created under its name', 
 
   // If people create it right after Muster's read, Route 53 refuses a CREATE.
   await testRecord.perform(NAME, context);
-  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject([
+  expect(listInputs(calls, 'ChangeResourceRecordSets')).toMatchObject([
     { ChangeBatch: { Changes: [{ Action: 'CREATE' }] } },
   ]);
 });

@@ -5,38 +5,48 @@ import { planUnfence } from '../../../../core/plan/unfence.ts';
 import { loadOperation } from '../../../../lambdas/engine/ledger.ts';
 import { unfence } from '../../../../lambdas/steps/unfence/step.ts';
 import {
-  database,
-  digest,
+  buildTopology,
+  castVote,
+  getShop,
   HOME,
-  later,
-  members,
-  opening,
-  ID as PROMOTE_ID,
+  hashText,
+  listMembers,
+  listRequestEvents,
+  observedDatabase,
+  OPERATION_ID as PROMOTE_ID,
   STANDBY,
-  shop,
   TERMS,
-  topology,
-  vote,
+  timeAt,
 } from '../../../core/fixture.ts';
-import { found, type Timed } from '../../reconciler/found.ts';
-import { approvedBy, end, lifted, lost, noReturn } from '../../reconciler/operations.ts';
+import { approvedAt, FORCED_PROMOTE, fenceLiftedAt, noReturnAt, operationEnded } from '../../reconciler/operations.ts';
+import { setUpReconciler, type TimedEvent } from '../../reconciler/set-up-reconciler.ts';
 
 const ID = 'unfence-shop-20261121-0917-7f3a';
 const planned = planUnfence(
   'shop',
-  shop(),
-  topology('healthy', { database: known(database({ members: members('standby') })) }),
-  hashTerms(TERMS, digest),
+  getShop(),
+  buildTopology('healthy', { database: known(observedDatabase({ members: listMembers('standby') })) }),
+  hashTerms(TERMS, hashText),
 );
 if (!planned.ok) throw new Error('it is never refused');
 const { plan, facts } = planned.value;
 
 /** Home is fenced since a forced promote, and people were asked to end that. */
-async function asked(votes: readonly Timed[], isDecided = true, since: readonly Timed[] = [], promote = lost) {
-  const moved = [...approvedBy(60), noReturn(80), end('succeeded', 400), ...since];
-  const { world, ledger, told } = await found(moved, 120, [vote('bo', 'approve', 59, promote.plan)], promote);
+async function asked(
+  votes: readonly TimedEvent[],
+  isDecided = true,
+  since: readonly TimedEvent[] = [],
+  promote = FORCED_PROMOTE,
+) {
+  const moved = [...approvedAt(60), noReturnAt(80), operationEnded('succeeded', 400), ...since];
+  const { world, ledger, listNewEvents } = await setUpReconciler(
+    moved,
+    120,
+    [castVote('bo', 'approve', 59, promote.plan)],
+    promote,
+  );
   ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
-  const events = [...opening(plan, facts), ...(isDecided ? approvedBy(60) : [])];
+  const events = [...listRequestEvents(plan, facts), ...(isDecided ? approvedAt(60) : [])];
   for (const { event } of events) ledger.put(ledger.op(ID), event);
   for (const { event } of votes) ledger.put(ledger.vote(ID), event);
   const run = () =>
@@ -44,21 +54,21 @@ async function asked(votes: readonly Timed[], isDecided = true, since: readonly 
       { operation: ID, step: 'unfence' },
       {
         ...world,
-        getNow_ms: () => Date.parse(later(120)),
+        getNow_ms: () => Date.parse(timeAt(120)),
         sleep: async () => undefined,
         getRandom: () => 0.5,
         createNonce: () => 'n0nce',
       },
     );
   const own = () => (ledger.streams.get(ledger.op(ID)) ?? []).slice(events.length).map(({ event }) => event);
-  return { run, told, own, ledger };
+  return { run, listNewEvents, own, ledger };
 }
 
 test('an approved unfence lifts the fence once and records who requested it', async () => {
-  const { run, told, own } = await asked([vote('bo', 'approve', 59, plan)]);
+  const { run, listNewEvents, own } = await asked([castVote('bo', 'approve', 59, plan)]);
   expect((await run()).status).toBe('done');
   expect((await run()).status).toBe('done');
-  expect(told()).toMatchObject([
+  expect(listNewEvents()).toMatchObject([
     {
       type: 'fence-lifted',
       by: 'ana',
@@ -68,16 +78,16 @@ test('an approved unfence lifts the fence once and records who requested it', as
   expect(own().filter(({ type }) => type === 'operation-ended')).toMatchObject([{ data: { outcome: 'succeeded' } }]);
 });
 
-test.each<[string, readonly Timed[], boolean]>([
+test.each<[string, readonly TimedEvent[], boolean]>([
   ['there is no approval', [], true],
-  ['the approval was given for another plan', [vote('bo', 'approve', 59, { ...plan, maxLoss_s: 0 })], true],
+  ['the approval was given for another plan', [castVote('bo', 'approve', 59, { ...plan, maxLoss_s: 0 })], true],
   ['it is not decided', [], false],
 ])('unfence lifts nothing if %s', async (_, votes, isDecided) => {
-  const { run, told, own } = await asked(votes, isDecided);
-  expect([(await run()).status, told(), own().map(({ type }) => type)]).toEqual(['stop', [], ['step-noted']]);
+  const { run, listNewEvents, own } = await asked(votes, isDecided);
+  expect([(await run()).status, listNewEvents(), own().map(({ type }) => type)]).toEqual(['stop', [], ['step-noted']]);
 });
 
-const approval = [vote('bo', 'approve', 59, plan)];
+const approval = [castVote('bo', 'approve', 59, plan)];
 
 test('records lifting the fence as a point of no return', async () => {
   const { run, own } = await asked(approval);
@@ -91,29 +101,29 @@ test('records lifting the fence as a point of no return', async () => {
   ]);
 });
 
-test.each<[string, readonly Timed[], typeof lost]>([
-  ['has ended meanwhile', [lifted(500)], lost],
-  ['is that of the other region', [], { ...lost, plan: { ...lost.plan, from: STANDBY, to: HOME } }],
+test.each<[string, readonly TimedEvent[], typeof FORCED_PROMOTE]>([
+  ['has ended meanwhile', [fenceLiftedAt(500)], FORCED_PROMOTE],
+  ['is that of the other region', [], { ...FORCED_PROMOTE, plan: { ...FORCED_PROMOTE.plan, from: STANDBY, to: HOME } }],
 ])('unfence succeeds without changes when the fence %s', async (_, since, promote) => {
-  const { run, told, ledger } = await asked(approval, true, since, promote);
-  expect([(await run()).status, told()]).toEqual(['done', []]);
+  const { run, listNewEvents, ledger } = await asked(approval, true, since, promote);
+  expect([(await run()).status, listNewEvents()]).toEqual(['done', []]);
   const operation = await loadOperation(ledger, ID);
   expect([operation?.steps.get('unfence')?.outcome, operation?.ended?.outcome]).toEqual(['adopted', 'succeeded']);
 });
 
 test('unfence does not lift a fence that the reconciler lifts concurrently', async () => {
-  const { run, told, ledger } = await asked(approval);
+  const { run, listNewEvents, ledger } = await asked(approval);
   const { append } = ledger;
   vi.spyOn(ledger, 'append').mockImplementation((stream, decide) => {
-    if (stream === ledger.op(PROMOTE_ID)) ledger.put(stream, lifted(120, false).event);
+    if (stream === ledger.op(PROMOTE_ID)) ledger.put(stream, fenceLiftedAt(120, false).event);
     return append(stream, decide);
   });
   await run();
-  expect(told()).toMatchObject([{ type: 'fence-lifted', data: { restores: false } }]);
+  expect(listNewEvents()).toMatchObject([{ type: 'fence-lifted', data: { restores: false } }]);
 });
 
 test('a last-moment abort prevents an unfence from succeeding', async () => {
-  const { run, own, ledger } = await asked(approval, true, [lifted(500)]);
+  const { run, own, ledger } = await asked(approval, true, [fenceLiftedAt(500)]);
   const { append } = ledger;
   vi.spyOn(ledger, 'append').mockImplementation((stream, decide) => {
     const data = { identity: 'bo', slackUser: 'U0BO', click: 'bo-1' };

@@ -3,29 +3,31 @@ import type { Entrance } from '../../../../core/base/config/traffic.ts';
 import { hasTargetServedUsers } from '../../../../core/engine/groups/groups.ts';
 import { observeTraffic } from '../../../../lambdas/aws/traffic.ts';
 import { checkEntrances, listEntranceEvents } from '../../../../lambdas/steps/verify/entrances.ts';
-import { HOME, planned, shop, timed } from '../../../core/fixture.ts';
-import { API, withApi } from '../../entrances-fixture.ts';
-import { connect, type Net, net } from '../../web.ts';
-import { contextOf } from '../fixture.ts';
+import { buildPlanAndFacts, eventAt, getShop, HOME } from '../../../core/fixture.ts';
+import { API, withApiEntrance } from '../../entrances-fixture.ts';
+import { fakeNetwork, type Net, stubNetwork } from '../../web.ts';
+import { buildStepContext } from '../fixture.ts';
 
 const [AT_HOME, IN_STANDBY] = [['192.0.2.1'], ['192.0.2.2']];
 type DnsAnswer = ReturnType<Net['resolve']>;
 
 function setUp(answer: DnsAnswer, status = 200, ipv6Answer = answer): void {
-  net.ask = () => ({ status });
-  net.resolve = (_, name, type) => {
+  fakeNetwork.ask = () => ({ status });
+  fakeNetwork.resolve = (_, name, type) => {
     if (name.endsWith('.org')) return type === 'A' ? answer : ipv6Answer;
     return name.includes(HOME) ? AT_HOME : IN_STANDBY;
   };
 }
 
 async function listStates(change: Partial<Entrance> = {}): Promise<string[]> {
-  const app = withApi(shop(), change);
-  const findings = await checkEntrances(contextOf('verify', 100, { app, from: planned('healthy', { app }) }));
+  const app = withApiEntrance(getShop(), change);
+  const findings = await checkEntrances(
+    buildStepContext('verify', 100, { app, from: buildPlanAndFacts('healthy', { app }) }),
+  );
   return findings.map(({ state }) => state);
 }
 
-beforeEach(connect);
+beforeEach(stubNetwork);
 afterEach(() => vi.restoreAllMocks());
 
 test.each<[string, DnsAnswer, number, string[]]>([
@@ -44,8 +46,8 @@ test.each<[string, DnsAnswer, number, string[]]>([
 test('checks only the DNS of a wildcard without a health endpoint', async () => {
   setUp(IN_STANDBY, 503);
   expect(await listStates({ record: '*.example.org', healthUrl: undefined })).toEqual(['unchecked']);
-  expect(net.looked.join()).toContain('muster-check.example.org');
-  expect(net.sent).toEqual([]);
+  expect(fakeNetwork.looked.join()).toContain('muster-check.example.org');
+  expect(fakeNetwork.sent).toEqual([]);
 });
 
 test('waits for the IPv6 users of a further entrance', async () => {
@@ -59,7 +61,7 @@ test.each<[DnsAnswer, string]>([
   [new Error('queryA ESERVFAIL'), 'standby'],
 ])('a further name counts for the application only if it shows a region: %s', async (dnsAnswer, answer) => {
   setUp(dnsAnswer);
-  expect(await observeTraffic(withApi(shop()))).toMatchObject({
+  expect(await observeTraffic(withApiEntrance(getShop()))).toMatchObject({
     value: { answer, entrances: { mainAnswer: 'standby' } },
   });
 });
@@ -71,13 +73,13 @@ test.each([
 ] as const)(
   'later waves pass a failing entrance only in an outage, once the main one is verified: %s, %o',
   (verdict, main, isReleased) => {
-    const app = withApi(shop());
-    const options = { app, from: planned(verdict, { app }) };
+    const app = withApiEntrance(getShop());
+    const options = { app, from: buildPlanAndFacts(verdict, { app }) };
     const findings = [{ entrance: API, state: 'failing', says: '' }] as const;
-    const events = listEntranceEvents(findings, main, contextOf('verify', 100, options)).map((event) =>
-      timed(event, 100),
+    const events = listEntranceEvents(findings, main, buildStepContext('verify', 100, options)).map((event) =>
+      eventAt(event, 100),
     );
-    const context = contextOf('verify', 105, { ...options, events });
+    const context = buildStepContext('verify', 105, { ...options, events });
     expect(hasTargetServedUsers(context.operation)).toBe(isReleased);
     expect(listEntranceEvents(findings, main, context)).toEqual([]);
   },

@@ -8,16 +8,25 @@ import type { GoalObservation } from '../../../../lambdas/steps/goal-state.ts';
 import type { VerifyObservation } from '../../../../lambdas/steps/verify/observe.ts';
 import { decideVerification, verify } from '../../../../lambdas/steps/verify/step.ts';
 import { findHeldWorkers } from '../../../../lambdas/steps/verify/workers.ts';
-import { setCapacity } from '../../../core/acts.ts';
-import { config, database, HOME, planned, STANDBY, service, shop, timed } from '../../../core/fixture.ts';
-import { naming } from '../../../core/naming.ts';
+import { capacityAct } from '../../../core/acts.ts';
+import {
+  buildPlanAndFacts,
+  buildTestConfig,
+  eventAt,
+  getShop,
+  HOME,
+  observedDatabase,
+  observedService,
+  STANDBY,
+} from '../../../core/fixture.ts';
+import { textContaining } from '../../../core/text-containing.ts';
 import { fakeAws } from '../../aws.ts';
-import { acted, actsIn, contextOf, ended } from '../fixture.ts';
+import { buildStepContext, listDecidedActs, stepActing, stepDone } from '../fixture.ts';
 
 const web = (change: Partial<ServiceObserved> = {}) =>
-  known(service({ min: 6, desired: 6, max: 24, running: 6, healthy: 6, ...change }));
+  known(observedService({ min: 6, desired: 6, max: 24, running: 6, healthy: 6, ...change }));
 const orders = (change: Partial<ServiceObserved> = {}) =>
-  known(service({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined, ...change }));
+  known(observedService({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined, ...change }));
 const goal = (change: Partial<GoalObservation> = {}): GoalObservation => ({
   services: [web(), orders()],
   scaleInCauses: {},
@@ -34,7 +43,7 @@ const WELL: VerifyObservation = {
   goal: goal(),
 };
 const decide = (change: Partial<VerifyObservation> = {}, more: object = {}) =>
-  decideVerification({ ...WELL, ...change }, { ...contextOf('verify', 200), ...more } as unknown as StepContext);
+  decideVerification({ ...WELL, ...change }, { ...buildStepContext('verify', 200), ...more } as unknown as StepContext);
 
 describe('a verification', () => {
   test('a successful verification records the time of its test write', () => {
@@ -42,12 +51,12 @@ describe('a verification', () => {
   });
 
   test('the result says so when no test write was made', () => {
-    expect(decide({ writtenAt: undefined })).toMatchObject({ detail: naming('no write address') });
+    expect(decide({ writtenAt: undefined })).toMatchObject({ detail: textContaining('no write address') });
   });
 
   test('the result lists all resolvers when each has missed a query', () => {
     expect(decide({ silentResolvers: ['1.1.1.1', '8.8.8.8'] })).toMatchObject({
-      detail: naming('through 1.1.1.1, 8.8.8.8'),
+      detail: textContaining('through 1.1.1.1, 8.8.8.8'),
     });
   });
 
@@ -58,7 +67,7 @@ describe('a verification', () => {
   test('names an alarm that does not exist, and does not wait for it', () => {
     expect(decide({ alarms: { ok: true, value: { firingNames: [], missingNames: ['shop-5xx'] } } })).toMatchObject({
       do: 'done',
-      detail: naming('shop-5xx'),
+      detail: textContaining('shop-5xx'),
     });
   });
 });
@@ -69,7 +78,11 @@ describe('the final check of the goal state', () => {
 
   test.each([
     ['runs', 3, { do: 'wait', why: 'orders runs in us-east-1 again, and must stop there first' }],
-    ['cannot be read', undefined, { do: 'wait', isStalled: true, why: naming('start it in us-west-2 yourself') }],
+    [
+      'cannot be read',
+      undefined,
+      { do: 'wait', isStalled: true, why: textContaining('start it in us-west-2 yourself') },
+    ],
     ['has stopped', 0, { do: 'change' }],
   ])('a planned move starts a worker again only if its old copy is seen stopped: it %s', async (_, count, decision) => {
     onTestFinished(() => void vi.restoreAllMocks());
@@ -79,8 +92,11 @@ describe('the final check of the goal state', () => {
       DescribeScalableTargets: { ScalableTargets: [] },
       ListTasks: { taskArns: [] },
     });
-    const app = { ...shop(), services: shop().services.map((one) => ({ ...one, worker: one.name === 'orders' })) };
-    const context = contextOf('verify', 200, { app, from: planned('healthy', { app }) });
+    const app = {
+      ...getShop(),
+      services: getShop().services.map((one) => ({ ...one, worker: one.name === 'orders' })),
+    };
+    const context = buildStepContext('verify', 200, { app, from: buildPlanAndFacts('healthy', { app }) });
     const stopped = goal({ services: [web(), fallen] });
     const heldWorkers = await findHeldWorkers(stopped, context as unknown as StepContext);
     expect(decide({ goal: stopped, heldWorkers })).toMatchObject(decision);
@@ -88,21 +104,21 @@ describe('the final check of the goal state', () => {
 
   test('capacity that was removed is set again, and the cause is named', () => {
     const decision = decide({ goal: goal({ services: [web(), fallen], scaleInCauses: takenBy }) });
-    expect(actsIn(decision)).toEqual([
-      { ...setCapacity('ecs orders', 'us-west-2', [3, 3, 12]), again: true, says: takenBy.orders },
+    expect(listDecidedActs(decision)).toEqual([
+      { ...capacityAct('ecs orders', 'us-west-2', [3, 3, 12]), again: true, says: takenBy.orders },
     ]);
   });
   test('capacity that disappeared without a known cause is set again too', () => {
-    const [act] = actsIn(decide({ goal: goal({ services: [web(), fallen] }) }));
+    const [act] = listDecidedActs(decide({ goal: goal({ services: [web(), fallen] }) }));
     expect(act).toMatchObject({ again: true, says: expect.any(String) });
   });
   test('suspended scaling is resumed', () => {
     const suspended = orders({ suspended: ['DynamicScalingOutSuspended'] });
-    expect(actsIn(decide({ goal: goal({ services: [web(), suspended] }) }))).toHaveLength(1);
+    expect(listDecidedActs(decide({ goal: goal({ services: [web(), suspended] }) }))).toHaveLength(1);
   });
   test('verify waits while only one of six targets is healthy', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders()] }) });
-    expect(decision).toEqual({ do: 'wait', isStalled: true, why: naming('web', '6 of 6') });
+    expect(decision).toEqual({ do: 'wait', isStalled: true, why: textContaining('web', '6 of 6') });
   });
   test('verify names the emptiest service first', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders({ running: 0 })] }) });
@@ -112,7 +128,7 @@ describe('the final check of the goal state', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 5, healthy: 5 }), orders()] }) });
     expect(decision).toMatchObject({
       do: 'done',
-      detail: naming('still starting: web'),
+      detail: textContaining('still starting: web'),
       data: { starting: ['web: 5 of 6 running, 5 healthy'] },
     });
   });
@@ -125,13 +141,13 @@ describe('the final check of the goal state', () => {
   test('verify passes and lists a check that timed out as unchecked', () => {
     expect(decide({ goal: goal({ uncheckedParts: ['the writer (TimeoutError)'] }) })).toMatchObject({
       do: 'done',
-      detail: naming('the writer (TimeoutError)'),
+      detail: textContaining('the writer (TimeoutError)'),
       data: { unseen: ['the writer (TimeoutError)'] },
     });
   });
   test('verify waits a minute for unreadable capacity, then lists it as unchecked', () => {
     const silent = { goal: goal({ services: [web(), unknown('silent')] }) };
-    expect(decide(silent, { elapsed_s: 59 })).toMatchObject({ do: 'wait', why: naming('orders', 'silent') });
+    expect(decide(silent, { elapsed_s: 59 })).toMatchObject({ do: 'wait', why: textContaining('orders', 'silent') });
     const unseen = ['the tasks of orders (silent)'];
     expect(decide(silent, { elapsed_s: 60 })).toMatchObject({ do: 'done', data: { unseen } });
   });
@@ -139,32 +155,36 @@ describe('the final check of the goal state', () => {
     const untold = web({ min: undefined, max: undefined, unreadParts: { bounds: 'no answer in 1.5 s' } });
     expect(decide({ goal: goal({ services: [untold, orders()] }) })).toMatchObject({
       do: 'done',
-      detail: naming('scaling bounds', 'web', 'no answer'),
+      detail: textContaining('scaling bounds', 'web', 'no answer'),
       data: { bounds: ['web (no answer in 1.5 s)'] },
     });
   });
   test('verify does not retry ineffective scaling bounds while tasks are running', () => {
     const capped = goal({ services: [web({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 }), orders()] });
-    const events = actsIn(decide({ goal: capped })).map((act) => acted('verify', act, 150));
-    expect(decide({ goal: capped }, contextOf('verify', 200, { events }))).toMatchObject({
+    const events = listDecidedActs(decide({ goal: capped })).map((act) => stepActing('verify', act, 150));
+    expect(decide({ goal: capped }, buildStepContext('verify', 200, { events }))).toMatchObject({
       do: 'done',
-      data: { bounds: [naming('web')], starting: [naming('web')] },
+      data: { bounds: [textContaining('web')], starting: [textContaining('web')] },
     });
   });
   test('does not report scaling bounds as reverted when scale-out never set them', () => {
-    const events = [ended('scale-out', 90, 'done', { starting: [], bounds: ['orders (no answer)'] })];
-    const decision = decide({ goal: goal({ services: [web(), fallen] }) }, contextOf('verify', 200, { events }));
-    expect(actsIn(decision)).toEqual([setCapacity('ecs orders', 'us-west-2', [3, 3, 12])]);
+    const events = [stepDone('scale-out', 90, 'done', { starting: [], bounds: ['orders (no answer)'] })];
+    const decision = decide({ goal: goal({ services: [web(), fallen] }) }, buildStepContext('verify', 200, { events }));
+    expect(listDecidedActs(decision)).toEqual([capacityAct('ecs orders', 'us-west-2', [3, 3, 12])]);
   });
   test('verify pauses before changing capacity when the writer is back at home', () => {
-    const back = { ...WELL, goal: goal({ database: known(database()), services: [web(), fallen] }) };
+    const back = { ...WELL, goal: goal({ database: known(observedDatabase()), services: [web(), fallen] }) };
     const data = { step: 'promote-database', writer: STANDBY, movement: 'settled', says: '' } as const;
-    const moved = [timed({ type: 'database-observed', by: 'muster', data }, 90)];
+    const moved = [eventAt({ type: 'database-observed', by: 'muster', data }, 90)];
     const recorded =
-      verify.listEventsToRecord?.(back, contextOf('verify', 150, { events: moved }) as unknown as StepContext) ?? [];
+      verify.listEventsToRecord?.(back, buildStepContext('verify', 150, { events: moved }) as unknown as StepContext) ??
+      [];
     expect(recorded).toMatchObject([{ type: 'database-observed', data: { writer: HOME } }]);
-    const events = [...moved, ...recorded.map((event) => timed(event, 150))];
-    expect(decide(back, contextOf('verify', 200, { events }))).toMatchObject({ do: 'pause', why: naming(HOME) });
+    const events = [...moved, ...recorded.map((event) => eventAt(event, 150))];
+    expect(decide(back, buildStepContext('verify', 200, { events }))).toMatchObject({
+      do: 'pause',
+      why: textContaining(HOME),
+    });
   });
   test('verify passes when the operation scaled no services', () => {
     expect(decide({ goal: goal({ services: [] }) })).toMatchObject({ do: 'done' });
@@ -172,8 +192,8 @@ describe('the final check of the goal state', () => {
 });
 
 describe('the region that serves', () => {
-  const app = shop(
-    config((raw) => {
+  const app = getShop(
+    buildTestConfig((raw) => {
       Object.assign(raw.applications.shop['verify'] as object, { regionHeader: 'X-Region' });
     }),
   );
@@ -186,7 +206,7 @@ describe('the region that serves', () => {
   });
   test('ignores the region header when muster.yaml configures none', () => {
     const facts = extractResponseFacts({ 'x-region': 'us-west-2' }, '', { regions: ['us-west-2'] });
-    expect(findSideByHeader(facts, shop())).toBeUndefined();
+    expect(findSideByHeader(facts, getShop())).toBeUndefined();
   });
   const sides = { home: ['198.51.100.1', '198.51.100.2'], standby: ['203.0.113.1', '203.0.113.2'] };
   test.each([
@@ -203,7 +223,7 @@ test('users in the old region stall verify only when switch-traffic was skipped'
   const decideAfter = (outcome: 'skipped' | 'done') =>
     decide(
       { fault: '1.1.1.1 answers home', passedCheckCount: 0 },
-      contextOf('verify', 200, { events: [ended('switch-traffic', 150, outcome)] }),
+      buildStepContext('verify', 200, { events: [stepDone('switch-traffic', 150, outcome)] }),
     );
   expect(decideAfter('skipped')).toHaveProperty('isStalled', true);
   expect(decideAfter('done')).not.toHaveProperty('isStalled');

@@ -2,8 +2,8 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
 import { getSwitchCheck } from '../../../../lambdas/traffic/kinds.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
-import { HOME, STANDBY, shop } from '../../../core/fixture.ts';
-import { type Call, fakeAws, no, silence } from '../../aws.ts';
+import { getShop, HOME, STANDBY } from '../../../core/fixture.ts';
+import { clientError, type FakeAwsCall, fakeAws, timeoutError } from '../../aws.ts';
 import { FIRST_TRY } from '../../steps/switch-change.ts';
 import { applyChanges, leaveHome, listBestEffortMarks, returnHome } from '../fixture.ts';
 
@@ -11,7 +11,10 @@ afterEach(() => vi.restoreAllMocks());
 
 const controls = { home: 'arn:east/routingcontrol/home', standby: 'arn:west/routingcontrol/standby' };
 const endpoints = [HOME, STANDBY].map((region) => `https://a.route53-recovery-cluster.${region}.amazonaws.com/v1`);
-const app = { ...shop(), traffic: { ...recordTraffic(shop().traffic), strategy: 'arc' as const, controls, endpoints } };
+const app = {
+  ...getShop(),
+  traffic: { ...recordTraffic(getShop().traffic), strategy: 'arc' as const, controls, endpoints },
+};
 const [away, back] = [leaveHome(app), returnHome(app)];
 const change = {
   resource: { kind: 'routing-control', name: controls.standby },
@@ -28,7 +31,7 @@ const fakeControls = (home: string, standby: string) =>
     UpdateRoutingControlStates: {},
     ListSafetyRules: {},
   });
-const update = (region: string, on: string, off: string): Call => ({
+const update = (region: string, on: string, off: string): FakeAwsCall => ({
   name: 'UpdateRoutingControlStates',
   region,
   input: {
@@ -75,7 +78,7 @@ test('routing traffic back home uses an ARC endpoint outside the standby region'
   expect(calls.slice(2)).toEqual(Array(2).fill(update(HOME, controls.home, controls.standby)));
 });
 
-test.each([silence(), no('AccessDeniedException')])(
+test.each([timeoutError(), clientError('AccessDeniedException')])(
   'unreadable routing controls are reported and left unchanged: %s',
   async (error) => {
     fakeAws({ GetRoutingControlState: error });
@@ -91,7 +94,7 @@ test.each([
 ])('only an ARC conflict is retried, for up to 45 s: %s after %i s', async (code, elapsed_s, told) => {
   fakeControls('On', 'Off');
   const { changes } = await away.client.observe(away.move, FIRST_TRY);
-  expect(changes.map((one) => one.explainRefusal?.(toCallFailure(no(code)), elapsed_s))).toEqual([told]);
+  expect(changes.map((one) => one.explainRefusal?.(toCallFailure(clientError(code)), elapsed_s))).toEqual([told]);
 });
 
 test('the pre-move check reads both control panels’ safety rules from us-west-2', async () => {

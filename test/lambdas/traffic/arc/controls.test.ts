@@ -1,15 +1,15 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { areControlsSetToStandby, setControlsToStandby } from '../../../../lambdas/traffic/arc/controls.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
-import { shop } from '../../../core/fixture.ts';
-import { fails, fakeAws, inTurn, namesOf, no, silence } from '../../aws.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { answerInTurn, clientError, fakeAws, listCallNames, serverError, timeoutError } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const app = { home: 'us-east-1' };
 const regions = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-southeast-2'];
 const traffic = {
-  ...recordTraffic(shop().traffic),
+  ...recordTraffic(getShop().traffic),
   strategy: 'arc' as const,
   controls: { home: 'arn:home', standby: 'arn:standby' },
   endpoints: regions.map((region) => `https://a.route53-recovery-cluster.${region}.amazonaws.com/v1`),
@@ -32,20 +32,20 @@ test('sets both ARC routing controls in one call outside the home region', async
 });
 
 test('tries each ARC endpoint on timeouts, with the home region’s last', async () => {
-  const silent = fakeAws({ UpdateRoutingControlStates: silence() });
+  const silent = fakeAws({ UpdateRoutingControlStates: timeoutError() });
   await expect(setControlsToStandby(app, traffic)).rejects.toBeDefined();
-  expect(namesOf(silent).map((name) => name.split(' ')[0])).toEqual([...regions.slice(1), 'us-east-1']);
-  const refused = fakeAws({ UpdateRoutingControlStates: no('ConflictException') });
+  expect(listCallNames(silent).map((name) => name.split(' ')[0])).toEqual([...regions.slice(1), 'us-east-1']);
+  const refused = fakeAws({ UpdateRoutingControlStates: clientError('ConflictException') });
   await expect(setControlsToStandby(app, traffic)).rejects.toMatchObject({ name: 'ConflictException' });
   expect(refused).toHaveLength(1);
 });
 
 test.each([
-  ['fails', fails('EndpointTemporarilyUnavailableException')],
-  ['denies the call', no('AccessDeniedException')],
-  ['throttles', no('ThrottlingException')],
+  ['fails', serverError('EndpointTemporarilyUnavailableException')],
+  ['denies the call', clientError('AccessDeniedException')],
+  ['throttles', clientError('ThrottlingException')],
 ])('tries the next ARC endpoint when one %s', async (_, error) => {
-  const calls = fakeAws({ UpdateRoutingControlStates: inTurn(error, {}) });
+  const calls = fakeAws({ UpdateRoutingControlStates: answerInTurn(error, {}) });
   await setControlsToStandby(app, traffic);
   expect(calls.map(({ region }) => region)).toEqual(['us-west-2', 'eu-west-1']);
 });
@@ -56,14 +56,14 @@ test('routing controls do not count as switched while both are On', async () => 
 });
 
 test('the silent endpoint of a lost region does not hide that the others deny the call', async () => {
-  const denial = no('AccessDeniedException');
-  const calls = fakeAws({ UpdateRoutingControlStates: inTurn(denial, denial, denial, denial, silence()) });
+  const denial = clientError('AccessDeniedException');
+  const calls = fakeAws({ UpdateRoutingControlStates: answerInTurn(denial, denial, denial, denial, timeoutError()) });
   await expect(setControlsToStandby(app, traffic)).rejects.toMatchObject({ name: 'AccessDeniedException' });
   expect(calls).toHaveLength(5);
 });
 
 test.each([0, 3])('denials do not hide that endpoint %i has a passing error', async (index) => {
-  const answers = regions.map((_, i) => no(i === index ? 'ThrottlingException' : 'AccessDeniedException'));
-  fakeAws({ UpdateRoutingControlStates: inTurn(...answers) });
+  const answers = regions.map((_, i) => clientError(i === index ? 'ThrottlingException' : 'AccessDeniedException'));
+  fakeAws({ UpdateRoutingControlStates: answerInTurn(...answers) });
   await expect(setControlsToStandby(app, traffic)).rejects.toMatchObject({ name: 'ThrottlingException' });
 });

@@ -1,14 +1,14 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { RecordSet } from '../../../../core/aws/record-sets.ts';
 import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
-import { config } from '../../../core/fixture.ts';
-import { type Call, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts';
+import { buildTestConfig } from '../../../core/fixture.ts';
+import { clientError, type FakeAwsCall, fakeAws, listInputs, serverError, timeoutError } from '../../aws.ts';
 import { FIRST_TRY } from '../../steps/switch-change.ts';
 import { applyChanges, leaveHome, listBestEffortMarks, returnHome } from '../fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const { blog: app } = config().applications;
+const { blog: app } = buildTestConfig().applications;
 if (app === undefined) throw new Error('muster.yaml has no application blog');
 const { home, standby } = requireZone(app.traffic);
 const alias = ({ target, zoneId }: typeof home, EvaluateTargetHealth: boolean): RecordSet => ({
@@ -34,8 +34,8 @@ const fakeZone = (answer: RecordSet | Error) =>
     ListResourceRecordSets: answer instanceof Error ? answer : { ResourceRecordSets: [answer] },
     ChangeResourceRecordSets: { ChangeInfo: { Id: '/change/C1' } },
   });
-const expectWrites = (calls: readonly Call[], written: readonly RecordSet[]): void =>
-  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject(
+const expectWrites = (calls: readonly FakeAwsCall[], written: readonly RecordSet[]): void =>
+  expect(listInputs(calls, 'ChangeResourceRecordSets')).toMatchObject(
     written.map((ResourceRecordSet) => ({ ChangeBatch: { Changes: [{ ResourceRecordSet }] } })),
   );
 
@@ -92,7 +92,7 @@ describe('DNS record changes', () => {
 });
 
 describe('a Route 53 API that does not return the record sets', () => {
-  test.each([silence(), fails(), no('Throttling')])(
+  test.each([timeoutError(), serverError(), clientError('Throttling')])(
     'the traffic switch waits when Route 53 is temporarily unavailable: %s',
     async (error) => {
       fakeZone(error);
@@ -103,10 +103,10 @@ describe('a Route 53 API that does not return the record sets', () => {
     },
   );
   test('the traffic switch throws when Route 53 denies reading the records', async () => {
-    fakeZone(no('AccessDenied'));
+    fakeZone(clientError('AccessDenied'));
     await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toThrow(/blog\.example\.com leads: AccessDenied/);
   });
-  test.each([silence(), no('AccessDenied')])(
+  test.each([timeoutError(), clientError('AccessDenied')])(
     'a failed read is ignored once Route 53 has accepted the DNS change: %s',
     async (error) => {
       fakeZone(error);
@@ -128,7 +128,7 @@ describe('an early switch', () => {
     expectWrites(calls, [after]);
   });
   test.each([
-    [silence(), 'Route 53 does not answer'],
+    [timeoutError(), 'Route 53 does not answer'],
     [unwritable, 'move it by hand'],
   ])('an early DNS switch is skipped if the records cannot be read or written (%#)', async (answer, says) => {
     fakeZone(answer);
@@ -154,7 +154,7 @@ test.each([
   ['leads home', before, [change]],
   ['was moved', after, []],
   ['cannot be written', unwritable, undefined],
-  ['cannot be read', silence(), undefined],
+  ['cannot be read', timeoutError(), undefined],
 ])('observeDeferredChanges reports the outstanding DNS changes for a record that %s', async (_, answer, changes) => {
   fakeZone(answer);
   expect((await away.client.observeDeferredChanges?.())?.map((one) => one.change)).toEqual(changes);
@@ -183,7 +183,7 @@ test.each([
 test.each([
   ['promote', before, true, away],
   ['promote', after, false, away],
-  ['promote', silence(), false, away],
+  ['promote', timeoutError(), false, away],
   ['failback', after, true, back],
   ['failback', before, false, back],
   ['failback', { ...after, SetIdentifier: 'standby', Weight: 10 }, false, back],

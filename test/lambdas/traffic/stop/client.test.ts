@@ -3,14 +3,14 @@ import type { Change } from '../../../../core/aws/changes.ts';
 import { formatFlagUri } from '../../../../core/base/resources.ts';
 import type { SwitchProgress } from '../../../../lambdas/traffic/client.ts';
 import { getSwitchCheck, getTrafficReader } from '../../../../lambdas/traffic/kinds.ts';
-import { HOME, STANDBY, shop } from '../../../core/fixture.ts';
-import { fakeAws, inputsOf, namesOf, no, silence } from '../../aws.ts';
+import { getShop, HOME, STANDBY } from '../../../core/fixture.ts';
+import { clientError, fakeAws, listCallNames, listInputs, timeoutError } from '../../aws.ts';
 import { FIRST_TRY } from '../../steps/switch-change.ts';
 import { applyChanges, leaveHome, listBestEffortMarks, returnHome } from '../fixture.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const app = shop();
+const app = getShop();
 const { traffic } = app;
 if (traffic.strategy !== 'stop') throw new Error('the shop has another strategy');
 const [away, back] = [leaveHome(app), returnHome(app)];
@@ -27,11 +27,11 @@ const MODES = {
 
 const fakeSwitch = (hasFlag: boolean, mode: keyof typeof MODES = 'watching') =>
   fakeAws({
-    HeadObject: hasFlag ? {} : no('NotFound'),
-    GetHealthCheck: mode === 'silent' ? silence() : { HealthCheck: { HealthCheckConfig: MODES[mode] } },
+    HeadObject: hasFlag ? {} : clientError('NotFound'),
+    GetHealthCheck: mode === 'silent' ? timeoutError() : { HealthCheck: { HealthCheckConfig: MODES[mode] } },
     PutObject: {},
     DeleteObject: {},
-    UpdateHealthCheck: mode === 'silent' ? silence() : {},
+    UpdateHealthCheck: mode === 'silent' ? timeoutError() : {},
   });
 const changedFrom = (value: string, ago_s: number | undefined): SwitchProgress => ({
   ...FIRST_TRY,
@@ -60,7 +60,7 @@ describe('the `stop` traffic strategy in a promote', () => {
     await away.client.routeHome({ resource: flagResource, region: STANDBY, before: 'absent', after: 'present' });
     expect(calls.slice(1)).toEqual([{ name: 'DeleteObject', region: STANDBY, input: FLAG }]);
   });
-  test.each([no('Forbidden'), silence()])(
+  test.each([clientError('Forbidden'), timeoutError()])(
     'an unreadable S3 flag throws instead of counting as missing: %s',
     async (HeadObject) => {
       fakeAws({ HeadObject });
@@ -103,7 +103,7 @@ describe('the `stop` traffic strategy in a promote', () => {
       expect(state.fault ?? state.detailSuffix).toContain(says);
       expect(state.isSet).toBe(says !== 'keeps users at home');
       expect(state.changes).toHaveLength(says === 'not pinned yet' ? 1 : 0);
-      expect(namesOf(calls)).toEqual(Array(reads).fill('us-east-1 GetHealthCheck'));
+      expect(listCallNames(calls)).toEqual(Array(reads).fill('us-east-1 GetHealthCheck'));
     },
   );
 });
@@ -147,7 +147,7 @@ describe('the `stop` traffic strategy in a failback', () => {
     expect(await back.client.observe(back.move, changedFrom(mode, ago_s))).toMatchObject({ isSettling });
   });
   test('the S3 flag’s bucket is checked before a promote but not before a failback', async () => {
-    const calls = fakeAws({ HeadBucket: no('NotFound') });
+    const calls = fakeAws({ HeadBucket: clientError('NotFound') });
     expect([await getSwitchCheck(app)(back.move), calls]).toEqual([undefined, []]);
     expect(await getSwitchCheck(app)(away.move)).toEqual({ why: expect.stringContaining(`Create it in ${STANDBY}`) });
     expect(calls).toEqual([{ name: 'HeadBucket', region: STANDBY, input: { Bucket: FLAG.Bucket } }]);
@@ -176,7 +176,7 @@ test.each([
   async (_, hasFlag, reversal, { client, move }) => {
     const calls = fakeSwitch(hasFlag);
     expect(await client.reversalDetector?.findReversal(move)).toEqual(reversal);
-    expect(namesOf(calls)).toEqual([`${STANDBY} HeadObject`]);
+    expect(listCallNames(calls)).toEqual([`${STANDBY} HeadObject`]);
   },
 );
 
@@ -195,7 +195,7 @@ test.each([
     expect(await away.client.pin?.isSet()).toBe(mode === 'pinned');
     const reader = getTrafficReader(app);
     expect([await reader.areUsersHeldInStandby?.(), await reader.healthCheck?.readMode(500)]).toEqual([hasFlag, mode]);
-    expect(namesOf(calls)).not.toContain(`${HOME} HeadObject`);
+    expect(listCallNames(calls)).not.toContain(`${HOME} HeadObject`);
   },
 );
 
@@ -204,7 +204,7 @@ test('only Route 53 checkers that report success count as seeing the S3 flag', a
   const HealthCheckObservations = statuses.map((Status) => ({ StatusReport: { Status } }));
   const calls = fakeAws({ GetHealthCheckStatus: { HealthCheckObservations } });
   expect(await getTrafficReader(app).healthCheck?.countCheckers(500)).toEqual({ seesFlag: 1, checkers: 3 });
-  expect(inputsOf(calls, 'GetHealthCheckStatus')).toEqual([CHECK]);
+  expect(listInputs(calls, 'GetHealthCheckStatus')).toEqual([CHECK]);
 });
 
 test('S3 flag calls are retried, while health check calls are best effort', async () => {

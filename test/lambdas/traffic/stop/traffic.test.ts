@@ -6,17 +6,17 @@ import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
 import { deleteFlag, isFlagSet, setFlag } from '../../../../lambdas/traffic/stop/flag.ts';
 import { isHealthCheckPinned, pinHealthCheck } from '../../../../lambdas/traffic/stop/pin.ts';
-import { shop } from '../../../core/fixture.ts';
-import { type Answer, fails, fakeAws, no, silence } from '../../aws.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, serverError, timeoutError } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const reach = getClientOptions({}, STANDARD_RETRY);
-const APP = shop();
+const APP = getShop();
 
 describe('alarms', () => {
   const alarm = (AlarmName: string, StateValue?: string) => ({ AlarmName, StateValue });
-  const seen = async (answer: Answer, names = ['a', 'b', 'c']) => {
+  const seen = async (answer: FakeAwsAnswer, names = ['a', 'b', 'c']) => {
     const calls = fakeAws({ DescribeAlarms: answer });
     return { calls, alarms: await observeAlarms('us-west-2', reach, names) };
   };
@@ -41,9 +41,12 @@ describe('alarms', () => {
     });
     expect((await seen({})).alarms.missingNames).toEqual(['a', 'b', 'c']);
   });
-  test.each([fails(), silence(), no('AccessDenied')])('throws when DescribeAlarms fails (%s)', async (error) => {
-    await expect(seen(error)).rejects.toBe(error);
-  });
+  test.each([serverError(), timeoutError(), clientError('AccessDenied')])(
+    'throws when DescribeAlarms fails (%s)',
+    async (error) => {
+      await expect(seen(error)).rejects.toBe(error);
+    },
+  );
   test('does not call CloudWatch when no alarms are configured', async () => {
     const { calls, alarms } = await seen({}, []);
     expect([calls, alarms]).toEqual([[], { firingNames: [], missingNames: [] }]);
@@ -79,7 +82,7 @@ describe('the Route 53 health check override', () => {
       },
     ]);
   });
-  test.each([silence(), fails()])('throws when GetHealthCheck fails (%s)', async (error) => {
+  test.each([timeoutError(), serverError()])('throws when GetHealthCheck fails (%s)', async (error) => {
     fakeAws({ GetHealthCheck: error });
     await expect(isHealthCheckPinned({}, 'hc-1')).rejects.toBe(error);
   });
@@ -87,16 +90,16 @@ describe('the Route 53 health check override', () => {
 
 describe('the S3 flag', () => {
   const FLAG = { bucket: 'b', key: 'k' };
-  const stands = (answer: Answer) => {
+  const stands = (answer: FakeAwsAnswer) => {
     fakeAws({ HeadObject: answer });
     return isFlagSet({}, 'us-west-2', FLAG);
   };
   test('treats the S3 flag as absent on NotFound or NoSuchKey', async () => {
     expect(await stands({})).toBe(true);
-    expect(await stands(no('NotFound'))).toBe(false);
-    expect(await stands(no('NoSuchKey'))).toBe(false);
+    expect(await stands(clientError('NotFound'))).toBe(false);
+    expect(await stands(clientError('NoSuchKey'))).toBe(false);
   });
-  test.each([no('Forbidden'), no('NoSuchBucket'), fails('NotFound'), silence()])(
+  test.each([clientError('Forbidden'), clientError('NoSuchBucket'), serverError('NotFound'), timeoutError()])(
     'reading the S3 flag throws on %s',
     async (error) => {
       await expect(stands(error)).rejects.toBe(error);

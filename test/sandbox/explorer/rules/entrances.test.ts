@@ -4,10 +4,10 @@ import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { ENTRANCES } from '../../../../sandbox/explorer/rules/entrances.ts';
 import { type EntranceTruth, readTruth, type Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 import { withEntrances } from '../../../../sandbox/rehearsal/scenarios/entrances.ts';
-import { bareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 
-const { world, shop: app } = bareWorld({}, withEntrances(2));
+const { world, shop: app } = createBareWorld({}, withEntrances(2));
 const truth = readTruth(world, app);
 const now = new Date(truth.at_ms).toISOString();
 

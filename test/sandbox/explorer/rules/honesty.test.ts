@@ -6,7 +6,7 @@ import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';
 import { MINUTE_MS } from '../../../../sandbox/explorer/stage.ts';
 import type { Truth } from '../../../../sandbox/explorer/truth/truth.ts';
 import type { FaultPoint } from '../../../../simulator/aws/faults.ts';
-import { over } from '../../../core/messages-world.ts';
+import { endedPromote } from '../../../core/messages-world.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 
@@ -18,7 +18,7 @@ test.each([
     [expect.stringContaining('could observe 3600 s')],
   ],
 ])('%s', (_, isHomeBack, expected) => {
-  const streams = over();
+  const streams = endedPromote();
   const end_ms = Date.parse(streams.now);
   const history = Array.from(
     { length: (60 * MINUTE_MS) / SAMPLE_EVERY_MS },

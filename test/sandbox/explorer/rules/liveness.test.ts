@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { LIVENESS } from '../../../../sandbox/explorer/rules/liveness.ts';
-import { asked, NONCE } from '../../../core/messages-world.ts';
+import { NONCE, requestedPromote } from '../../../core/messages-world.ts';
 import { startRule } from './scene.ts';
 
 test.each([
   ['a trouble between the plan and the request explains a pause', 1_000, 0],
   ['a trouble before the plan explains no pause', -1_000, 1],
 ])('%s', (_, afterPlan_ms, count) => {
-  const move = asked()
+  const move = requestedPromote()
     .approve()
     .start('preflight')
     .op('step-paused', { step: 'preflight', why: 'home is back', nonce: NONCE, deadline: '2027' })
@@ -23,7 +23,7 @@ test.each([
   ['function', [], 1],
   ['accelerator', [], 1],
 ])('a failover by the %s excuses a pause only if the plan announced it: %j', (trafficDriver, warnings, count) => {
-  const move = asked()
+  const move = requestedPromote()
     .approve()
     .start('preflight')
     .op('step-paused', { step: 'preflight', why: 'both would write', nonce: NONCE, deadline: '2027' })

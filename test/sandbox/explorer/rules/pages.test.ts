@@ -3,10 +3,10 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { PAGES } from '../../../../sandbox/explorer/rules/pages.ts';
 import { readTruth, type Truth } from '../../../../sandbox/explorer/truth/truth.ts';
-import { bareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 
-const { world, shop: app } = bareWorld();
+const { world, shop: app } = createBareWorld();
 const truth = readTruth(world, app);
 const now = new Date(truth.at_ms).toISOString();
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { SAFETY } from '../../../../sandbox/explorer/rules/safety.ts';
-import { asked, ID, underWay } from '../../../core/messages-world.ts';
+import { OPERATION_ID, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { STANDBY, startStandby } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 
@@ -13,11 +13,11 @@ test.each([
     [expect.stringContaining('web is back at 1 of 6')],
   ],
 ] as const)('%s', (_, step, expected) => {
-  const streams = asked().approve().start('scale-out');
+  const streams = requestedPromote().approve().start('scale-out');
   const { hooks, failures, world, truth } = startRule(SAFETY['holds-capacity'], {
     listOperations: () => [streams.operation()],
   });
-  streams.append(world.streams.abort(ID), {
+  streams.append(world.streams.abort(OPERATION_ID), {
     type: 'no-return',
     by: 'muster',
     data: { step, how: 'called', act: { kind: 'unknown', words: '' } },
@@ -38,7 +38,7 @@ test.each([
     [expect.stringContaining('standby: web has the count')],
   ],
 ])('%s', (_, outcome, expected) => {
-  const move = underWay().operation();
+  const move = runningPromote().operation();
   const failback = { ...move, plan: { ...move.plan, kind: 'failback' }, ended: { outcome } } as Operation;
   const { hooks, failures, world, app, truth } = startRule(SAFETY['as-it-was'], { listOperations: () => [failback] });
   startStandby(world, app);
@@ -50,7 +50,7 @@ test.each([
   ['a trouble between the plan and the request excuses a longer downtime', 1_000, []],
   ['a trouble before the plan excuses no longer downtime', -1_000, [expect.stringContaining('were promised')]],
 ])('%s', (_, afterPlan_ms, expected) => {
-  const move = underWay({ verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } }).operation();
+  const move = runningPromote({ verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } }).operation();
   const hasTroubleSince = (since_ms: number) => since_ms <= Date.parse(move.facts.observedAt) + afterPlan_ms;
   const { hooks, failures, truth } = startRule(SAFETY['keeps-its-promise'], { hasTroubleSince });
   hooks.onSample?.({ ...truth, isDown: true }, move);

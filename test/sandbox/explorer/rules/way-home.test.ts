@@ -3,7 +3,7 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';
 import { WAY_HOME } from '../../../../sandbox/explorer/rules/way-home.ts';
 import { MINUTE_MS, type Stage } from '../../../../sandbox/explorer/stage.ts';
-import { bareWorld, STANDBY } from '../../world/bare-world.ts';
+import { createBareWorld, STANDBY } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 
 const withFault = (what: string): Partial<Stage> => ({
@@ -31,7 +31,7 @@ test.each([
   { name: 'a rebuild of the database that has every write is no exit', open: REBUILD, fails: true },
   { name: 'a copy of the standby’s writes may take longer', open: REBUILD, seen: { committedIn: [STANDBY] } },
 ])('exit-serves-users: $name', ({ stage, seen, open, minutes = 17, fails = false }) => {
-  const { shop: app } = bareWorld();
+  const { shop: app } = createBareWorld();
   const { hooks, failures, truth } = startRule(
     WAY_HOME['exit-serves-users'],
     { app, obeyedAt_ms: Infinity, ...stage },

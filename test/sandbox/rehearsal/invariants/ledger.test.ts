@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { serializeEvent } from '../../../../core/engine/ledger/chain.ts';
 import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
-import { sources } from '../../../contract/sources.ts';
-import { asked, over, underWay } from '../../../core/messages-world.ts';
+import { listSources } from '../../../contract/sources.ts';
+import { endedPromote, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';
 import { caught, ID, OTHER, planOf, Stage, shown, WEB } from './stage.ts';
 
@@ -41,7 +41,7 @@ describe('valid histories', () => {
           ),
         ),
     ],
-    ['messages that go forward', (stage) => shown(stage, asked(), underWay(), over())],
+    ['messages that go forward', (stage) => shown(stage, requestedPromote(), runningPromote(), endedPromote())],
   ];
   test.each(sound)('no rule reports a violation for: %s', async (_, play) => {
     const stage = new Stage();
@@ -164,7 +164,7 @@ describe('allowed violations', () => {
 
 test('every test that runs a simulation also checks the invariants', () => {
   const plays = (pattern: RegExp): string[] =>
-    sources()
+    listSources()
       .filter(({ path, text }) => /^test\/(sim|infra)\//.test(path) && pattern.test(text))
       .map(({ path }) => path);
   // Stories and the matrix of views check the invariants themselves. They import only the start time and the warm-up.

@@ -3,7 +3,7 @@ import { withClaims } from '../../../../core/engine/claims.ts';
 import { watchArmedHomes } from '../../../../sandbox/rehearsal/invariants/armed-vote.ts';
 import { changeShop } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../../../sandbox/rehearsal/scenarios/entrances.ts';
-import { bareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
 import { ID, planOf, Stage } from './stage.ts';
 
 test.each([
@@ -37,7 +37,7 @@ test.each([
 });
 
 test('an armed home counts as serving until its last entrance fails', async () => {
-  const { world, shop, pass } = bareWorld({}, (config) =>
+  const { world, shop, pass } = createBareWorld({}, (config) =>
     changeShop(withEntrances(1)(config), (app) => ({ ...app, armed: { veto_s: 60, maxLoss_s: 60 } })),
   );
   await pass(60);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { withClaims } from '../../../../core/engine/claims.ts';
 import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
-import { asked, over, Streams, underWay } from '../../../core/messages-world.ts';
+import { endedPromote, OperationStreams, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { caught, ID, planOf, Stage, shown } from './stage.ts';
 
 caught('one-line-once', [
@@ -23,8 +23,8 @@ caught('words-for-people', [
   ['a placeholder', (s) => tell(s, 'the switchover took not measured', 1), /a placeholder in a sentence/],
 ]);
 
-const again = (): Streams =>
-  asked()
+const again = (): OperationStreams =>
+  requestedPromote()
     .op('approval-decided', { round: 1, decision: 'expired', by: [], votes: { seq: 0, mac: '' } })
     .pass(5)
     .ask('no approver answered');
@@ -32,7 +32,7 @@ const again = (): Streams =>
 caught('people-are-called', [
   [
     'a new question that only an edit shows',
-    (s) => shown(s, asked(), again(), underWay()),
+    (s) => shown(s, requestedPromote(), again(), runningPromote()),
     /"asking, round 2" was shown by an edit alone/,
   ],
   [
@@ -215,28 +215,32 @@ function inThread({ world }: Stage, texts: readonly string[]): void {
   for (const text of texts) workspace.messages.post({ ...message, text, thread_ts: root.ts });
 }
 
-const uncounted = (): Streams =>
-  new Streams()
+const uncounted = (): OperationStreams =>
+  new OperationStreams()
     .draft()
     .pass(20)
     .op('operation-requested', { reason: 'home is dark', choice: 'proposed', notCounted: 'outside the group' }, 'ana')
     .pass(3)
     .ask();
 
-const moved = (outcome: 'done' | 'failed'): Streams =>
-  underWay().pass(900).start('switch-traffic').done('switch-traffic', 'it is over', outcome);
+const moved = (outcome: 'done' | 'failed'): OperationStreams =>
+  runningPromote().pass(900).start('switch-traffic').done('switch-traffic', 'it is over', outcome);
 
 caught('root-never-backwards', [
   [
     'an end that is taken back',
-    (s) => shown(s, over(), underWay()),
+    (s) => shown(s, endedPromote(), runningPromote()),
     /"running" over "ended \(succeeded\)", which was the end/,
   ],
-  ['a request over what runs', (s) => shown(s, underWay(), asked()), /"asking" over "running"/],
-  ['an older drawing', (s) => shown(s, underWay(), asked()), /drawn at \d+ over what was drawn at \d+/],
+  ['a request over what runs', (s) => shown(s, runningPromote(), requestedPromote()), /"asking" over "running"/],
+  [
+    'an older drawing',
+    (s) => shown(s, runningPromote(), requestedPromote()),
+    /drawn at \d+ over what was drawn at \d+/,
+  ],
   [
     'a step that waits again',
-    (s) => shown(s, underWay(), asked().approve().start('preflight')),
+    (s) => shown(s, runningPromote(), requestedPromote().approve().start('preflight')),
     /the step promote-database was r and is w/,
   ],
   [
@@ -244,22 +248,22 @@ caught('root-never-backwards', [
     (s) => shown(s, moved('done'), moved('failed')),
     /the step switch-traffic was d and is f/,
   ],
-  ['approvals that are fewer', (s) => shown(s, asked(), uncounted()), /approvals were taken back/],
+  ['approvals that are fewer', (s) => shown(s, requestedPromote(), uncounted()), /approvals were taken back/],
   [
     'an abort that is forgotten',
-    (s) => shown(s, asked().vote('bo', 'abort'), asked().approve()),
+    (s) => shown(s, requestedPromote().vote('bo', 'abort'), requestedPromote().approve()),
     /an abort was accepted/,
   ],
 ]);
 
 test('only an operation’s end may be older than the drawing before it', () => {
-  const listFaults = (next: Streams) => {
+  const listFaults = (next: OperationStreams) => {
     const stage = new Stage();
-    shown(stage, underWay().pass(310), next);
+    shown(stage, runningPromote().pass(310), next);
     return stage.violations().filter((one) => one.includes('root-never-backwards'));
   };
-  expect(listFaults(over())).toEqual([]);
-  expect(listFaults(underWay())).toEqual([expect.stringContaining('over what was drawn at')]);
+  expect(listFaults(endedPromote())).toEqual([]);
+  expect(listFaults(runningPromote())).toEqual([expect.stringContaining('over what was drawn at')]);
 });
 
 test.each([

@@ -13,8 +13,8 @@ import { watchInvariants } from '../../../../sandbox/rehearsal/invariants/watch.
 import type { SeedChanges } from '../../../../sandbox/world/seed-changes.ts';
 import { ACCOUNT } from '../../../../sandbox/world/world.ts';
 import { FAILOVER } from '../../../core/acts.ts';
-import { config, type Streams } from '../../../core/messages-world.ts';
-import { bareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
+import { type OperationStreams, TEAM_CONFIG } from '../../../core/messages-world.ts';
+import { createBareWorld, HOME, STANDBY } from '../../world/bare-world.ts';
 
 export const ID = 'promote-shop-20261120-0300-7f3a';
 export const OTHER = 'promote-shop-20261120-0301-0bad';
@@ -49,7 +49,7 @@ export function planOf(method: 'switchover' | 'failover' | 'detach'): Plan {
  * name.
  */
 export class Stage {
-  readonly bare: ReturnType<typeof bareWorld>;
+  readonly bare: ReturnType<typeof createBareWorld>;
   readonly #watcher: ReturnType<typeof watchInvariants>;
   readonly #last = new Map<string, LedgerRecord>();
   #ids = 0;
@@ -57,9 +57,9 @@ export class Stage {
   constructor(
     changes: SeedChanges = {},
     allowances: readonly Allowance[] = [],
-    config?: Parameters<typeof bareWorld>[1],
+    config?: Parameters<typeof createBareWorld>[1],
   ) {
-    this.bare = bareWorld(changes, config);
+    this.bare = createBareWorld(changes, config);
     this.#watcher = watchInvariants(this.bare.world, allowances);
   }
 
@@ -120,7 +120,7 @@ export class Stage {
         kind: 'promote',
         channel: 'C0INCIDENT',
         viewId: null,
-        terms: createTerms(config, 'promote', 'shop'),
+        terms: createTerms(TEAM_CONFIG, 'promote', 'shop'),
         tool: '1.0.0',
       },
       'ana',
@@ -237,9 +237,9 @@ export function caught(rule: string, planted: readonly Planted[]): void {
 }
 
 /** One message that shows these states one after the other, as Muster words them. */
-export function shown({ world }: Stage, ...states: readonly Streams[]): void {
+export function shown({ world }: Stage, ...states: readonly OperationStreams[]): void {
   const { workspace } = world.slack;
-  const [first, ...later] = states.map((streams) => renderRootMessage(streams.operation(), config, streams.now));
+  const [first, ...later] = states.map((streams) => renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now));
   if (first === undefined) throw new Error('nothing is shown');
   const message = { channel: world.config.slack.channel, user: workspace.spec.botUserId, fromApp: true };
   let root = workspace.messages.post({ ...message, by: 'muster-notify', ...first });

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { launchTemplatesCheck } from '../../../../../core/compute/ec2/checks/launch.ts';
 import { asGroup } from '../../../../../sandbox/rehearsal/scenarios/aws.ts';
-import { judgedBy } from '../../../features/readiness/world.ts';
-import { shop } from '../../../fixture.ts';
+import { runCheckWith } from '../../../features/readiness/world.ts';
+import { getShop } from '../../../fixture.ts';
 
 test('a group that AWS is deleting fails like a missing one', async () => {
   const answers = {
     'autoscaling:DescribeAutoScalingGroups': { AutoScalingGroups: [{ Status: 'Delete in progress' }] },
   };
-  const [outcome] = await judgedBy(launchTemplatesCheck, answers, {
-    ...shop(),
-    services: shop().services.map(asGroup),
+  const [outcome] = await runCheckWith(launchTemplatesCheck, answers, {
+    ...getShop(),
+    services: getShop().services.map(asGroup),
   });
   expect(outcome).toMatchObject({ verdict: 'fail', what: expect.stringContaining('is being deleted') });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { listNotChecked, ReadError, type ReadinessCheck, type ReadRequest } from '../../../../../core/checks/check.ts';
 import { executionRolesCheck } from '../../../../../core/compute/ecs/checks/execution-roles.ts';
-import { HEALTHY } from '../../../features/readiness/healthy.ts';
-import { type Answers, judgedBy } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
+import { type Answers, runCheckWith } from '../../../features/readiness/world.ts';
 
 const ROLE = 'arn:aws:iam::111122223333:role/apps/tasks';
 const SECRET = 'arn:aws:secretsmanager:REGION:111122223333:secret:key';
@@ -25,8 +25,8 @@ async function judge(
   container: object,
   { atHome = container, denies = /us-west-2/, missingKeys = [], role = ROLE, answers }: Setup = {},
 ) {
-  const outcomes = await judgedBy(executionRolesCheck, {
-    ...HEALTHY,
+  const outcomes = await runCheckWith(executionRolesCheck, {
+    ...HEALTHY_ANSWERS,
     'ecs:DescribeTaskDefinition': ({ region }: ReadRequest<unknown>) => {
       const own = JSON.stringify({ name: 'web', image: 'web:1', ...(region === 'us-west-2' ? container : atHome) });
       return {
@@ -131,7 +131,7 @@ test('the run after a move waits for no simulation, and keeps an earlier warning
     ...executionRolesCheck,
     run: (context) => executionRolesCheck.run({ ...context, means }),
   };
-  expect((await judgedBy(afterMove, {}))[0]).toEqual({
+  expect((await runCheckWith(afterMove, {}))[0]).toEqual({
     verdict: 'pass',
     notChecked: expect.stringContaining('next hourly check'),
     skippedIdPrefix: 'execution-role web@us-west-2',

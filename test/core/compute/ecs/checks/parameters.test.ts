@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import type { ReadRequest } from '../../../../../core/checks/check.ts';
 import { parametersCheck } from '../../../../../core/compute/ecs/checks/parameters.ts';
-import { HEALTHY } from '../../../features/readiness/healthy.ts';
-import { judgedBy } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
+import { runCheckWith } from '../../../features/readiness/world.ts';
 
 test('names that miss their first page share one list of the store', async () => {
   const references = ['/shop/mode:3', 'arn:aws:ssm:us-west-2:111122223333:parameter/top', 'gone'];
   const secrets = references.map((valueFrom) => ({ name: 'V', valueFrom }));
   const pagedInputs = new Set<string>();
-  const outcomes = await judgedBy(parametersCheck, {
-    ...HEALTHY,
+  const outcomes = await runCheckWith(parametersCheck, {
+    ...HEALTHY_ANSWERS,
     'ecs:DescribeTaskDefinition': {
       taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web', secrets }] },
     },

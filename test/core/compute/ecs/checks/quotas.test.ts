@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ECS_LOAD_READER, ecsQuotasCheck } from '../../../../../core/compute/ecs/checks/quotas.ts';
-import { HEALTHY } from '../../../features/readiness/healthy.ts';
-import { type Answers, answering, ready, verdicts } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
+import { type Answers, fakeAnswers, ready, verdicts } from '../../../features/readiness/world.ts';
 
 const withProviders = (...names: readonly string[]) => ({
   capacityProviderStrategy: names.map((capacityProvider) => ({ capacityProvider })),
@@ -9,7 +9,7 @@ const withProviders = (...names: readonly string[]) => ({
 
 /** A standby without any quota. `getCapacity` says where the services of a cluster run. */
 const withoutQuota = (getCapacity: (cluster: unknown) => object): Answers => ({
-  ...HEALTHY,
+  ...HEALTHY_ANSWERS,
   'servicequotas:GetServiceQuota': { Quota: { Value: 0 } },
   'ecs:DescribeServices': ({ input }) => ({
     services: [{ status: 'ACTIVE', taskDefinition: 'web:1', ...getCapacity(input['cluster']) }],
@@ -38,7 +38,7 @@ test('the Fargate quota limits the growth of Fargate services but not EC2 servic
       : [],
   );
   const app = { ...example, services: [...example.services, ...onEc2] };
-  const read = answering(withoutQuota((cluster) => ({ launchType: cluster === 'ec2' ? 'EC2' : 'FARGATE' })));
+  const read = fakeAnswers(withoutQuota((cluster) => ({ launchType: cluster === 'ec2' ? 'EC2' : 'FARGATE' })));
   const readShare = (service: string) =>
     ECS_LOAD_READER.readGrowthShareInQuota?.(
       { app, fleet: { shop: app }, read },

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { ReadError } from '../../../../../core/checks/check.ts';
 import { secretsCheck } from '../../../../../core/compute/ecs/checks/secrets.ts';
-import { HEALTHY } from '../../../features/readiness/healthy.ts';
-import { judgedBy } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
+import { runCheckWith } from '../../../features/readiness/world.ts';
 
 const SHARED_KEY = 'arn:aws:kms:us-west-2:999988887777:key/1';
 const showKey = (KeyState: string) => ({ KeyMetadata: { KeyState } });
@@ -28,8 +28,8 @@ test.each([
   ['has a key that Muster may not read', {}, deny, undefined],
 ])('judges a secret that %s', async (_, change, key, fix) => {
   const secret = { Name: 'shop', KmsKeyId: 'key-1', ...change };
-  const outcomes = await judgedBy(secretsCheck, {
-    ...HEALTHY,
+  const outcomes = await runCheckWith(secretsCheck, {
+    ...HEALTHY_ANSWERS,
     'secretsmanager:DescribeSecret': secret,
     'kms:DescribeKey': key,
   });
@@ -39,8 +39,8 @@ test.each([
 });
 
 test('a key that KMS does not describe in time is not checked, and its earlier failure stays', async () => {
-  const outcomes = await judgedBy(secretsCheck, {
-    ...HEALTHY,
+  const outcomes = await runCheckWith(secretsCheck, {
+    ...HEALTHY_ANSWERS,
     'secretsmanager:DescribeSecret': { Name: 'shop', KmsKeyId: 'key-1' },
     'kms:DescribeKey': () => {
       throw new ReadError('silent', 'kms@us-west-2', 'it does not answer', 'wait');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { subnetZonesCheck } from '../../../../../core/compute/ecs/checks/zones.ts';
-import { HEALTHY } from '../../../features/readiness/healthy.ts';
-import { judgedBy } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
+import { runCheckWith } from '../../../features/readiness/world.ts';
 
 test.each([
   ['available', 'pass'],
@@ -12,6 +12,6 @@ test.each([
   const Subnets = [
     { SubnetId: 'subnet-1', VpcId: 'vpc-1', AvailabilityZone: 'a', AvailableIpAddressCount: 200, State },
   ];
-  const [outcome] = await judgedBy(subnetZonesCheck, { ...HEALTHY, 'ec2:DescribeSubnets': { Subnets } });
+  const [outcome] = await runCheckWith(subnetZonesCheck, { ...HEALTHY_ANSWERS, 'ec2:DescribeSubnets': { Subnets } });
   expect(outcome?.verdict).toBe(verdict);
 });

@@ -4,7 +4,7 @@ import type { ApplicationConfig } from '../../../../../core/base/config/schema.t
 import { type ReadAws, ReadError } from '../../../../../core/checks/check.ts';
 import { instanceClassCheck } from '../../../../../core/data/aurora-global/checks/instance-class.ts';
 import { sampleHomeInstanceSizes } from '../../../../../core/features/readiness/home-instances.ts';
-import { shop } from '../../../fixture.ts';
+import { getShop } from '../../../fixture.ts';
 
 /** A class, a maximum in ACU, or no instance. */
 type Size = string | number | undefined;
@@ -29,7 +29,7 @@ const createReader =
   };
 
 async function listFindings(home: Size, standby: Size, addInstance?: object) {
-  const app = { ...shop(), database: { ...shop().database, addInstance } } as ApplicationConfig;
+  const app = { ...getShop(), database: { ...getShop().database, addInstance } } as ApplicationConfig;
   const outcomes = await instanceClassCheck.run({
     appName: 'shop',
     app,
@@ -84,14 +84,14 @@ test.each<[Size, Size, object | undefined, RegExp]>([
 );
 
 test('keeps the last known instance size when the home region does not answer', async () => {
-  const seen = await sampleHomeInstanceSizes({ shop: shop() }, {}, async () => createReader(128, undefined));
+  const seen = await sampleHomeInstanceSizes({ shop: getShop() }, {}, async () => createReader(128, undefined));
   expect(seen).toEqual({ shop: { class: 'db.serverless', maxAcu: 128 } });
   const silent: ReadAws = () => Promise.reject(new ReadError('silent', '', '', ''));
-  expect(await sampleHomeInstanceSizes({ shop: shop() }, seen, async () => silent)).toEqual(seen);
+  expect(await sampleHomeInstanceSizes({ shop: getShop() }, seen, async () => silent)).toEqual(seen);
 });
 
 test.each(['db.r6g.large', 8])('the fix for the size %s does not depend on where users are', async (size) => {
-  const context = { appName: 'shop', app: shop(), fleet: {}, now: '', read: createReader('db.r6g.2xlarge', size) };
+  const context = { appName: 'shop', app: getShop(), fleet: {}, now: '', read: createReader('db.r6g.2xlarge', size) };
   const outcomes = await instanceClassCheck.run(context);
   expect(outcomes).toMatchObject([{ fix: expect.stringContaining('neither users nor the writer') }]);
   for (const isIntendedInStandby of [false, true])

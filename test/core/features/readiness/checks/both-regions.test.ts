@@ -3,10 +3,10 @@ import type { ApplicationConfig } from '../../../../../core/base/config/schema.t
 import { checkEach } from '../../../../../core/checks/check.ts';
 import { lostStandbyCheck, servesCheck } from '../../../../../core/features/readiness/checks/both-regions.ts';
 import { recordTraffic } from '../../../../../sandbox/rehearsal/scenarios/routing.ts';
-import { shop } from '../../../fixture.ts';
-import { answering, NOW } from '../world.ts';
+import { getShop } from '../../../fixture.ts';
+import { fakeAnswers, NOW } from '../world.ts';
 
-const traffic = recordTraffic(shop().traffic);
+const traffic = recordTraffic(getShop().traffic);
 
 test.each<[ApplicationConfig['serves'], object, object, readonly string[]]>([
   ['both', { Region: 'us-east-1' }, { Region: 'us-west-2' }, ['standby-lost']],
@@ -22,8 +22,8 @@ test.each<[ApplicationConfig['serves'], object, object, readonly string[]]>([
     ...routing,
   });
   const ResourceRecordSets = [toSet(traffic.home.target, home), toSet(traffic.standby.target, standby)];
-  const read = answering({ 'route53:ListResourceRecordSets': { ResourceRecordSets } });
-  const app = { ...shop(), serves, traffic };
+  const read = fakeAnswers({ 'route53:ListResourceRecordSets': { ResourceRecordSets } });
+  const app = { ...getShop(), serves, traffic };
   expect(
     await checkEach([servesCheck, lostStandbyCheck], ({ run }) =>
       run({ appName: 'shop', app, fleet: {}, read, now: NOW }),

@@ -9,22 +9,24 @@ import {
 } from '../../../../../core/checks/check.ts';
 import { healthEndpointCheck } from '../../../../../core/features/readiness/checks/health-endpoint.ts';
 import { secretHeadersCheck } from '../../../../../core/features/readiness/checks/secret-headers.ts';
-import { shop } from '../../../fixture.ts';
+import { getShop } from '../../../fixture.ts';
 import { UNUSABLE_SECRETS } from '../../../unusable-secrets.ts';
-import { HEALTHY } from '../healthy.ts';
-import { answering, NOW } from '../world.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { fakeAnswers, NOW } from '../world.ts';
 
-const app = { ...shop(), verify: { ...shop().verify, headers: { secret: 'shop/headers' } } };
+const app = { ...getShop(), verify: { ...getShop().verify, headers: { secret: 'shop/headers' } } };
 const OPEN: EndpointAnswers = { closedSides: [], statuses: { home: 200, standby: 200 }, isFrontCached: false };
 const CLOSED: EndpointAnswers = {
   ...OPEN,
   closedSides: ['home', 'standby'],
   statuses: { home: 403, standby: undefined },
 };
-const withSecret = (SecretString: string) => answering({ 'secretsmanager:GetSecretValue': { SecretString } });
+const withSecret = (SecretString: string) => fakeAnswers({ 'secretsmanager:GetSecretValue': { SecretString } });
 
 const run = (check: ReadinessCheck, context: Partial<CheckContext>) =>
-  runCheckSafely(() => check.run({ appName: 'shop', app, fleet: {}, read: answering(HEALTHY), now: NOW, ...context }));
+  runCheckSafely(() =>
+    check.run({ appName: 'shop', app, fleet: {}, read: fakeAnswers(HEALTHY_ANSWERS), now: NOW, ...context }),
+  );
 const listFindings = async (...args: Parameters<typeof run>): Promise<readonly string[]> =>
   (await run(...args)).flatMap((outcome) => (outcome.verdict === 'pass' ? [] : `${outcome.verdict}: ${outcome.what}`));
 
@@ -56,7 +58,7 @@ test('readiness warns of a load balancer that refuses the headers', async () => 
 });
 
 test('an unreachable load balancer causes a warning only if no target group can be checked instead', async () => {
-  const read = answering({
+  const read = fakeAnswers({
     'elasticloadbalancing:DescribeTargetGroups': { TargetGroups: [{ HealthCheckPath: '/healthz' }] },
   });
   const context = { read, endpointAnswers: CLOSED };

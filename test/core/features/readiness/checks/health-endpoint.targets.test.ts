@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { ReadError } from '../../../../../core/checks/check.ts';
 import { healthEndpointCheck } from '../../../../../core/features/readiness/checks/health-endpoint.ts';
-import { shop } from '../../../fixture.ts';
-import { HEALTHY } from '../healthy.ts';
-import { judgedBy } from '../world.ts';
+import { getShop } from '../../../fixture.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { runCheckWith } from '../world.ts';
 
-const app = { ...shop(), verify: { ...shop().verify, needsWriter: true } };
+const app = { ...getShop(), verify: { ...getShop().verify, needsWriter: true } };
 const ID = 'unhealthy-targets web';
 const WARNING = { verdict: 'warn', id: ID };
 const UNCHANGED = { verdict: 'pass', skippedIdPrefix: ID };
@@ -29,10 +29,10 @@ test.each<[string, string[] | 'denied', string[], object[]]>([
   ['a new target changes nothing', ['initial'], [], [UNCHANGED]],
   ['a failed read changes nothing', 'denied', [], [UNCHANGED]],
 ])('in a warm standby that needs the writer, %s', async (_, blue, green, expected) => {
-  const outcomes = await judgedBy(
+  const outcomes = await runCheckWith(
     healthEndpointCheck,
     {
-      ...HEALTHY,
+      ...HEALTHY_ANSWERS,
       'ecs:DescribeServices': { services: [SERVICE] },
       'elasticloadbalancing:DescribeTargetHealth': ({ action, input }) => {
         const states = JSON.stringify(input).includes('"green"') ? green : blue;

@@ -7,8 +7,8 @@ import { findHoldingFinding } from '../../../../../core/features/armed/holding-f
 import { homeDatabaseCheck } from '../../../../../core/features/readiness/checks/home-database.ts';
 import { applyCheckResults } from '../../../../../core/features/readiness/ready.ts';
 import { fileOf, TILL } from '../../../../sim/small-file.ts';
-import { HEALTHY } from '../healthy.ts';
-import { answering, NOW } from '../world.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { fakeAnswers, NOW } from '../world.ts';
 
 const app = fileOf(TILL).applications['till'] as ApplicationConfig;
 const UNREADABLE = {};
@@ -16,8 +16,8 @@ const STANDBY = { DB: 'till-b.cluster-', SECOND: 'till-b.cluster-' };
 
 /** Returns readiness after a run. Each of home's variables is the start of an RDS host. A proxy has its target's name. */
 async function check(home: Readonly<Record<string, string>>, previous = EMPTY_READINESS, standby = STANDBY) {
-  const read = answering({
-    'ecs:DescribeServices': HEALTHY['ecs:DescribeServices'] ?? {},
+  const read = fakeAnswers({
+    'ecs:DescribeServices': HEALTHY_ANSWERS['ecs:DescribeServices'] ?? {},
     'ecs:DescribeTaskDefinition': ({ region }) => {
       if (region === app.home && home === UNREADABLE) throw new ReadError('denied', 'ecs', 'denied', 'allow it');
       const environment = Object.entries(region === app.home ? home : standby).map(([name, start]) => ({

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ReadRequest } from '../../../../../core/checks/check.ts';
 import { loadBalancersCheck } from '../../../../../core/features/readiness/checks/load-balancers.ts';
-import { HOME, STANDBY, shop } from '../../../fixture.ts';
-import { HEALTHY } from '../healthy.ts';
-import { inStandby, judgedBy } from '../world.ts';
+import { getShop, HOME, STANDBY } from '../../../fixture.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { inStandby, runCheckWith } from '../world.ts';
 
 test.each([
   ['failed', STANDBY, ['fail']],
@@ -12,12 +12,12 @@ test.each([
   ['active', STANDBY, []],
 ])('a load balancer that is %s in %s gives %j', async (Code, region, verdicts) => {
   const describe = (request: ReadRequest<unknown>) => {
-    const DNSName = shop().traffic[inStandby(request) ? 'standby' : 'home'].target;
+    const DNSName = getShop().traffic[inStandby(request) ? 'standby' : 'home'].target;
     const State = { Code: request.region === region ? Code : 'active' };
     return { LoadBalancers: [{ LoadBalancerArn: DNSName, LoadBalancerName: 'shop', DNSName, State }] };
   };
-  const outcomes = await judgedBy(loadBalancersCheck, {
-    ...HEALTHY,
+  const outcomes = await runCheckWith(loadBalancersCheck, {
+    ...HEALTHY_ANSWERS,
     'elasticloadbalancing:DescribeLoadBalancers': describe,
   });
   expect(outcomes.map(({ verdict }) => verdict).filter((verdict) => verdict !== 'pass')).toEqual(verdicts);

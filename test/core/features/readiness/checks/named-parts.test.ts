@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { globalDatastoresCheck } from '../../../../../core/features/readiness/checks/named-parts.ts';
-import { HOME, STANDBY, shop } from '../../../fixture.ts';
-import { judgedBy } from '../world.ts';
+import { getShop, HOME, STANDBY } from '../../../fixture.ts';
+import { runCheckWith } from '../world.ts';
 
 test('warns of a cache that its Global Datastore lists, but not as associated', async () => {
   const Members = [
@@ -9,6 +9,9 @@ test('warns of a cache that its Global Datastore lists, but not as associated', 
     { ReplicationGroupId: 'b', ReplicationGroupRegion: STANDBY, Status: 'disassociating' },
   ];
   const answers = { 'elasticache:DescribeGlobalReplicationGroups': { GlobalReplicationGroups: [{ Members }] } };
-  const app = { ...shop(), caches: [{ globalDatastore: 'sessions', home: 'a', standby: 'b' }] };
-  expect(await judgedBy(globalDatastoresCheck, answers, app)).toMatchObject([{ verdict: 'pass' }, { verdict: 'warn' }]);
+  const app = { ...getShop(), caches: [{ globalDatastore: 'sessions', home: 'a', standby: 'b' }] };
+  expect(await runCheckWith(globalDatastoresCheck, answers, app)).toMatchObject([
+    { verdict: 'pass' },
+    { verdict: 'warn' },
+  ]);
 });

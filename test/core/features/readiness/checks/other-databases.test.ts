@@ -8,8 +8,8 @@ import { EMPTY_READINESS, listStandbyFindings } from '../../../../../core/engine
 import { otherDatabasesCheck } from '../../../../../core/features/readiness/checks/other-databases.ts';
 import { applyCheckResults } from '../../../../../core/features/readiness/ready.ts';
 import { fileOf, TILL } from '../../../../sim/small-file.ts';
-import { HEALTHY } from '../healthy.ts';
-import { answering, gone, NOW } from '../world.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { fakeAnswers, gone, NOW } from '../world.ts';
 
 const END = 'c0example.eu-central-1.rds.amazonaws.com';
 const HOME_END = END.replace('central', 'west');
@@ -23,8 +23,8 @@ const INSTANCES: Readonly<Record<string, object>> = {
 
 /** Returns the context for one application of a fleet in which every task has the variable DB. */
 function createContext(value: string, fleet: Record<string, ApplicationConfig> = { till: toApp() }, appName = 'till') {
-  const read = answering({
-    'ecs:DescribeServices': HEALTHY['ecs:DescribeServices'] ?? {},
+  const read = fakeAnswers({
+    'ecs:DescribeServices': HEALTHY_ANSWERS['ecs:DescribeServices'] ?? {},
     'ecs:DescribeTaskDefinition': {
       taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web:1', environment: [{ name: 'DB', value }] }] },
     },

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { type ReadAws, ReadError } from '../../../../../core/checks/check.ts';
 import { ownStepsCheck } from '../../../../../core/features/readiness/checks/own-steps.ts';
-import { config, HOME, STANDBY, shop } from '../../../fixture.ts';
+import { buildTestConfig, getShop, HOME, STANDBY } from '../../../fixture.ts';
 import { NOW } from '../world.ts';
 
-const app = shop(
-  config(({ applications }) => {
+const app = getShop(
+  buildTestConfig(({ applications }) => {
     applications.shop['steps'] = {
       capacity: { title: 'Pods', function: 'pods' },
       ready: { title: 'Bank', ask: 'Is it open?' },

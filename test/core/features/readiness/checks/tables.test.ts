@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { tablesCheck } from '../../../../../core/features/readiness/checks/tables.ts';
-import { answering, NOW, ready } from '../world.ts';
+import { fakeAnswers, NOW, ready } from '../world.ts';
 
 test.each([
   [false, 'us-west-2', 'us-east-1'],
@@ -8,7 +8,7 @@ test.each([
 ])(
   'the fix for two separate tables keeps the one that has the users (in the standby: %s)',
   async (isIntendedInStandby, idle, production) => {
-    const read = answering({ 'dynamodb:DescribeTable': { Table: { TableStatus: 'ACTIVE' } } });
+    const read = fakeAnswers({ 'dynamodb:DescribeTable': { Table: { TableStatus: 'ACTIVE' } } });
     expect(
       await tablesCheck.run({ appName: 'shop', app: ready(), fleet: {}, read, now: NOW, isIntendedInStandby }),
     ).toMatchObject([

@@ -3,15 +3,15 @@ import { toAccountWords } from '../../../../../cli/audit/account-words.ts';
 import type { ApplicationConfig } from '../../../../../core/base/config/schema.ts';
 import { cachesCheck } from '../../../../../core/features/readiness/containers/caches.ts';
 import { buildApplicationAudit } from '../../../../cli/audit-results.ts';
-import { shop } from '../../../fixture.ts';
-import { HEALTHY } from '../healthy.ts';
-import { answering, gone, NOW, ready, verdicts } from '../world.ts';
+import { getShop } from '../../../fixture.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { fakeAnswers, gone, NOW, ready, verdicts } from '../world.ts';
 
 /** The distinct verdicts on tasks that name the endpoint, where home has one replication group, which is not replicated. */
 async function checkEndpoint(endpoint: string, groupId: string): Promise<readonly string[]> {
   const environment = [{ name: 'CACHE', value: `redis://${endpoint}.use1.cache.amazonaws.com:6379` }];
   const found = await verdicts(cachesCheck, {
-    ...HEALTHY,
+    ...HEALTHY_ANSWERS,
     'ecs:DescribeTaskDefinition': {
       taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web:1', environment }] },
     },
@@ -55,10 +55,10 @@ async function findProblem(
   role = 'master',
   inStandby = 'sessions.abc123.usw2',
 ) {
-  const read = answering({
-    ...HEALTHY,
+  const read = fakeAnswers({
+    ...HEALTHY_ANSWERS,
     'elasticache:DescribeGlobalReplicationGroups': JSON.parse(
-      JSON.stringify(HEALTHY['elasticache:DescribeGlobalReplicationGroups']).replace('us-west-2', app.standby),
+      JSON.stringify(HEALTHY_ANSWERS['elasticache:DescribeGlobalReplicationGroups']).replace('us-west-2', app.standby),
     ),
     'ecs:DescribeTaskDefinition': ({ region }) => {
       const value = `${role}.${region === app.home ? 'sessions.abc123.use1' : inStandby}.cache.amazonaws.com`;
@@ -74,23 +74,23 @@ async function findProblem(
 }
 
 test('a Global Datastore is left behind unless muster.yaml lists it, or tasks only read from it', async () => {
-  expect((await findProblem(shop()))?.leftBehind).toEqual({ part: 'cache', name: 'ldgnf-sessions' });
+  expect((await findProblem(getShop()))?.leftBehind).toEqual({ part: 'cache', name: 'ldgnf-sessions' });
   expect(await findProblem(ready())).toBeUndefined();
-  expect(await findProblem(shop(), {}, 'replica')).toBeUndefined();
+  expect(await findProblem(getShop(), {}, 'replica')).toBeUndefined();
 });
 
 test('the warning allows for another application or an own step that moves the cache', async () => {
   const leftBehind = { mayBeMoved: true };
-  expect(await findProblem(shop(), { blog: ready() })).toMatchObject({
+  expect(await findProblem(getShop(), { blog: ready() })).toMatchObject({
     what: expect.stringContaining('moves with blog'),
     leftBehind,
   });
-  const withStep = { ...shop(), steps: { ready: {} } } as ApplicationConfig;
+  const withStep = { ...getShop(), steps: { ready: {} } } as ApplicationConfig;
   expect(await findProblem(withStep)).toMatchObject({ fix: expect.stringContaining('your own step'), leftBehind });
 });
 
 test('an audit without a muster.yaml advises no key for an unlisted Global Datastore', async () => {
-  const { what = '', fix = '' } = (await findProblem(shop())) ?? {};
+  const { what = '', fix = '' } = (await findProblem(getShop())) ?? {};
   const findings = [{ check: 'caches', verdict: 'warn', what, fix, part: null, side: null }] as const;
   expect(toAccountWords({ ...buildApplicationAudit('shop', 'not-ready'), findings }).findings).toMatchObject([
     { fix: 'promote its cache in each move, because AWS never does' },

@@ -3,15 +3,19 @@ import { TaskDefinition$ } from '@aws-sdk/client-ecs';
 import { expect, test } from 'vitest';
 import { listNotChecked } from '../../../../../core/checks/check.ts';
 import { homeReferencesCheck } from '../../../../../core/features/readiness/containers/home-references.ts';
-import { HOME, STANDBY, shop } from '../../../fixture.ts';
-import { HEALTHY } from '../healthy.ts';
-import { judgedBy } from '../world.ts';
+import { getShop, HOME, STANDBY } from '../../../fixture.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
+import { runCheckWith } from '../world.ts';
 
-const APP = { ...shop(), services: shop().services.slice(0, 1) };
+const APP = { ...getShop(), services: getShop().services.slice(0, 1) };
 
 function judge(container: object, task: object = {}) {
   const taskDefinition = { containerDefinitions: [{ name: 'web', image: 'web:1', ...container }], ...task };
-  return judgedBy(homeReferencesCheck, { ...HEALTHY, 'ecs:DescribeTaskDefinition': { taskDefinition } }, APP);
+  return runCheckWith(
+    homeReferencesCheck,
+    { ...HEALTHY_ANSWERS, 'ecs:DescribeTaskDefinition': { taskDefinition } },
+    APP,
+  );
 }
 
 // Each of these has home's region in its name, wherever it is. Findings must never quote `hunter2`.

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../../../core/base/readiness-ids.ts';
 import { explainStandingHold } from '../../../../../core/features/armed/decide.ts';
 import { registriesCheck } from '../../../../../core/features/readiness/containers/registries.ts';
-import { shop } from '../../../fixture.ts';
-import { HEALTHY } from '../healthy.ts';
+import { getShop } from '../../../fixture.ts';
+import { HEALTHY_ANSWERS } from '../healthy.ts';
 import { verdicts } from '../world.ts';
 
 test.each<[string, ReadinessCheckId, readonly string[]]>([
@@ -13,12 +13,18 @@ test.each<[string, ReadinessCheckId, readonly string[]]>([
   ['nginx', 'images', []],
 ])('the image %s, with the check %s left out, gives %j', async (image, check, expected) => {
   const task = { taskDefinition: { containerDefinitions: [{ name: 'logs', image }] } };
-  const app = { ...shop(), services: shop().services.slice(0, 1), readiness: { leaveOut: [{ check, why: 'meant' }] } };
-  expect(await verdicts(registriesCheck, { ...HEALTHY, 'ecs:DescribeTaskDefinition': task }, app)).toEqual(expected);
+  const app = {
+    ...getShop(),
+    services: getShop().services.slice(0, 1),
+    readiness: { leaveOut: [{ check, why: 'meant' }] },
+  };
+  expect(await verdicts(registriesCheck, { ...HEALTHY_ANSWERS, 'ecs:DescribeTaskDefinition': task }, app)).toEqual(
+    expected,
+  );
 });
 
 test('a failed read holds no armed promote if only the checks of registries and file systems need it', () => {
-  const app = { ...shop(), armed: { veto_s: 60, maxLoss_s: 300 } };
+  const app = { ...getShop(), armed: { veto_s: 60, maxLoss_s: 300 } };
   const findHold = (...checks: ReadinessCheckId[]) =>
     explainStandingHold(app, [{ id: 'denied', verdict: 'unknown', what: 'no permission', checks }]);
   expect(findHold('registries', 'file-systems')).toBeUndefined();

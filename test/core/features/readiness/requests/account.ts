@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../../../../core/base/config/schema.ts';
 import { getSide, type Side } from '../../../../../core/base/side.ts';
 import type { CheckContext, ReadRequest } from '../../../../../core/checks/check.ts';
-import { shop } from '../../../fixture.ts';
-import { answering, NOW } from '../world.ts';
+import { getShop } from '../../../fixture.ts';
+import { fakeAnswers, NOW } from '../world.ts';
 
 export const SHOP = 'shop.example.com';
 export const WWW = 'www.example.com';
@@ -63,7 +63,7 @@ const describeRules = ({ rules = [], otherwise = 'web' }: Region, side: Side): r
 
 export function createContext(account: Account): CheckContext {
   const { dns = {}, port = 443, balancer = 'shop', targetType = 'application' } = account;
-  const example = shop();
+  const example = getShop();
   const services = ['web', 'api'].map((name) => {
     const locate = (side: Side): object => ({ cluster: 'shop', service: name, targetGroupArn: `${side}/${name}` });
     return { ...example.services[0], name, home: locate('home'), standby: locate('standby') };
@@ -77,7 +77,7 @@ export function createContext(account: Account): CheckContext {
   const getRegion = (side: Side, arn: string): Region => (arn.endsWith(balancer) && account[side]) || {};
   const listCertificates = ({ certificates = [] }: Region = {}): readonly Certificate[] =>
     [SHOP, ...certificates].map((one) => (typeof one === 'string' ? { names: [one] } : one));
-  const read = answering({
+  const read = fakeAnswers({
     'elasticloadbalancing:DescribeLoadBalancers': bySide((side) => ({
       LoadBalancers: [
         { LoadBalancerArn: 'shop', LoadBalancerName: 'shop', DNSName: example.traffic[side].target, Type: targetType },

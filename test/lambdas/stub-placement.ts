@@ -1,6 +1,6 @@
 import { vi } from 'vitest';
 import type { Observer } from '../../lambdas/engine/dependencies.ts';
-import { placed, type Where } from '../core/placed.ts';
+import { buildWorkloadPlacement, type WorkloadScene } from '../core/placed.ts';
 
 /** The observer of a test's world. No time passes between two observations. */
 export const observer: Observer = {
@@ -9,10 +9,13 @@ export const observer: Observer = {
   sleep: async () => undefined,
 };
 
-/** Answers each observation in turn, and the last for ever, until the test's mocks are restored. */
-export function place(...turns: readonly Where[]) {
+/**
+ * Makes `observer` report these scenes one after the other, and then repeat the last, until the test's mocks are
+ * restored.
+ */
+export function stubPlacement(...turns: readonly WorkloadScene[]) {
   let nth = 0;
   return vi
     .spyOn(observer, 'observePlacement')
-    .mockImplementation(async () => placed(turns[Math.min(nth++, turns.length - 1)] as Where));
+    .mockImplementation(async () => buildWorkloadPlacement(turns[Math.min(nth++, turns.length - 1)] as WorkloadScene));
 }
