@@ -16,7 +16,7 @@ export interface Setting<V extends SettingValue = SettingValue> {
   fits?(value: V, setup: Setup): boolean;
   /** It fits any `muster.yaml`, so it is drawn for a team's own file too. */
   readonly isOfAws?: true;
-  /** CI's chosen stories leave it out (pairs.ts), so only drawn runs have it. */
+  /** CI's chosen stories leave it out (sandbox/explorer/draw/pairs.ts), so only drawn runs have it. */
   readonly isUnpaired?: true;
   /** It joins a finished run, and never one of CI's, so the rest of each run stays as it was drawn. */
   readonly isDrawnLast?: true;

@@ -261,7 +261,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   ownReady: defineOwnAnswers('ready', 'fails', 'never-done'),
   ownServed: defineOwnAnswers('served', 'fails', 'never-done'),
   ownUndo: defineOwnAnswers('undo'),
-  /** Arms the shop. After a disaster, people arrive either during the veto window or after it (story.ts). */
+  /** Arms the shop. After a disaster, people arrive during the veto window or after it (sandbox/explorer/story.ts). */
   armed: define({
     values: ['no', 'people-late', 'people-asleep', 'people-asleep'],
     fits: (_, { traffic, group }) =>
