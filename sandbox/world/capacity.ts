@@ -93,9 +93,11 @@ export function growService(world: World, where: Where, count: number): void {
   setLoad(world, where, count);
 }
 
-/** Runs readiness, as its schedule does every hour. */
-export async function sampleLoad(world: World): Promise<void> {
-  await world.lambda.invoke(world.deployment.region, getDeployedFunctionName(DEFAULT_PREFIX, 'readiness'), {});
+/** Runs readiness, as its schedule does every hour. Lambda allows one run at a time, so it waits for any other. */
+export async function sampleLoad({ lambda, deployment, clock }: World): Promise<void> {
+  const name = getDeployedFunctionName(DEFAULT_PREFIX, 'readiness');
+  while (lambda.find(deployment.region, name)?.running) await clock.sleep(1000);
+  await lambda.invoke(deployment.region, name, {});
 }
 
 /** Runs the hourly readiness check once metrics exist. */

@@ -2,7 +2,7 @@ import { AutoScaling } from '@aws-sdk/client-auto-scaling';
 import { ECS } from '@aws-sdk/client-ecs';
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { scheduleCapacity, setLoad, suspendScaling } from '../../../sandbox/world/capacity.ts';
+import { sampleLoad, scheduleCapacity, setLoad, suspendScaling } from '../../../sandbox/world/capacity.ts';
 import { createBareWorld, HOME, STANDBY } from './bare-world.ts';
 
 const WEB = { application: 'shop', service: 'web' } as const;
@@ -101,4 +101,10 @@ describe('a service scaled to zero with an unchanged maximum', () => {
       expect(AutoScalingGroups?.[0]?.DesiredCapacity).toBe(suspended ? 0 : 6);
     }
   });
+});
+
+test('a run of readiness waits for the one that is under way, instead of being throttled', async () => {
+  const { world, play } = createBareWorld();
+
+  await expect(play(Promise.all([sampleLoad(world), sampleLoad(world)]))).resolves.toHaveLength(2);
 });
