@@ -34,6 +34,15 @@ export function findNeedlessMove(stage: Stage): Operation | undefined {
   return reconsiderSkip(stage, stage.app, open, paused) === 'abort' ? open : undefined;
 }
 
+/** Returns the open move if its pause says that the old region may serve users after Abort, and that region works. */
+export function findMoveWorthAborting(stage: Stage): Operation | undefined {
+  const [open, pause] = [stage.findOpenOperation(), findOpenPause(stage)?.pause];
+  if (open === undefined || open.pendingAbort || !pause?.why.includes('may serve users after Abort')) return undefined;
+
+  const isRead = stage.now_ms() - Date.parse(pause.at) >= PAUSE_READING_MIN * MINUTE_MS;
+  return isRead && isHealthy(stage, open.plan.from === stage.app.config.home ? 'home' : 'standby') ? open : undefined;
+}
+
 /** People compare the two databases, and keep one that lacks no more of users' writes than the other. */
 function isWorthKeeping(stage: Stage, side: Side): boolean {
   const { app, history } = stage;

@@ -6,7 +6,7 @@ import { typeForwardingCommand } from '../faults/write-forwarding.ts';
 import type { Team } from '../people/team.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
 import { type Advice, isDecision, isSameAdvice, readAdvice, readHomeAdvice, readText } from './advice.ts';
-import { findNeedlessMove, findOpenPause, isHealthy, shouldFollow } from './judgement.ts';
+import { findMoveWorthAborting, findNeedlessMove, findOpenPause, isHealthy, shouldFollow } from './judgement.ts';
 import { performAdvice } from './perform.ts';
 
 /** People act on the newest message, on that of the open operation, and on those that changed in this time. */
@@ -44,8 +44,8 @@ export class Obedience {
   async act(approve_min: number): Promise<void> {
     const stage = this.#stage;
     stage.obeyedAt_ms = stage.now_ms();
-    const needless = findNeedlessMove(stage);
-    if (needless !== undefined) return this.#team.abort(needless);
+    const unwanted = findNeedlessMove(stage) ?? findMoveWorthAborting(stage);
+    if (unwanted !== undefined) return this.#team.abort(unwanted);
     await this.#doWorkOfPause();
     const advice = this.#findAdvice(approve_min);
     if (advice !== undefined) {
