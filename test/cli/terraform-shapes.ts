@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { runDiscovery } from '../../cli/discover/discover.ts';
 
-/** Parts of Terraform states, from which tests of `muster discover` put architectures together. */
+/** One resource of a Terraform state. Tests of `muster discover` assemble architectures from such parts. */
 export type Part = readonly [type: string, attributes: Readonly<Record<string, unknown>>];
 
 export const [HOME, STANDBY] = ['eu-west-1', 'eu-central-1'];
@@ -27,7 +27,7 @@ export const balancer = (region: string, name: string, internal = false): Part =
   },
 ];
 
-/** A target group, and a listener of the load balancer `of` that forwards to it. */
+/** Builds a target group, and a listener of the load balancer `of` that forwards to it. */
 export const listener = (region: string, of: string, group: string, path: string, port = 443): Part[] => [
   ['aws_lb_target_group', { arn: elb(region, `targetgroup/${group}/1`), name: group, health_check: [{ path }] }],
   [
@@ -65,7 +65,7 @@ export const service = (region: string, cluster: string, groups: readonly string
   ],
 ];
 
-/** A service behind a load balancer, in both regions. */
+/** Builds an ECS service behind a load balancer, in both regions. */
 export const web = (name = 'desk', internal = false): Part[] =>
   inBoth((region) => [
     balancer(region, name, internal),

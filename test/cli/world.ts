@@ -28,15 +28,15 @@ export interface CliWorld {
   readonly world: World;
   readonly yaml: string;
   readonly config: Config;
-  /** A folder of the test's own; the command line runs in it. */
+  /** A temporary folder, in which the command line runs. */
   readonly folder: string;
-  /** Calls for which this is true are denied. */
+  /** AWS answers `AccessDenied` to each call for which this returns true. */
   deny: (at: FaultPoint) => boolean;
   /** How far the world's clock is ahead of this machine's. */
   ahead_ms: number;
   /** Variables that connect an SDK client, or the command line, to the world. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** `muster <args>`, as `npx --no-install muster` runs it, against the world. */
+  /** Runs the built `muster` with these arguments against the world. */
   muster(args: readonly string[], environment?: NodeJS.ProcessEnv, timeout_ms?: number): Promise<Said>;
   close(): Promise<void>;
 }
@@ -44,7 +44,8 @@ export interface CliWorld {
 const FASTER = 50;
 
 /**
- * Opens the example's world, or a changed one's, on local ports. Its functions do nothing, because no test calls them.
+ * Serves the example's simulated world on local ports. `change` edits its configuration, and the world was created
+ * `age_ms` ago. Muster's Lambda functions are stubs that always answer `done`.
  */
 export async function openCliWorld(change = (config: Config): Config => config, age_ms = 0): Promise<CliWorld> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-cli-'));
@@ -126,5 +127,5 @@ function run(
   });
 }
 
-/** Everything that reads in AWS begins so. */
+/** Matches the name of an AWS action that only reads. */
 export const READS = /^(Get|List|Describe|Simulate|Head|Query$)/;

@@ -6,17 +6,17 @@ import { fileURLToPath } from 'node:url';
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 export interface Source {
-  /** Relative to the repository: `core/plan/plan.ts`. */
+  /** The path relative to the repository, such as `core/plan/plan.ts`. */
   readonly path: string;
   readonly text: string;
 }
 
 const FOLDERS = 'core,lambdas,client,statemachines,infra,simulator,sandbox,cli,scripts,bench,test';
 
-/** The simulator keeps its tests beside it, in folders of this name, too. */
+/** Returns whether a file is in a folder named `test`. The simulator has such folders of its own. */
 export const isTest = (path: string): boolean => /(^|\/)test\//.test(path);
 
-/** Lists every TypeScript and JavaScript file that people write, with its text. */
+/** Lists every TypeScript and JavaScript file in `FOLDERS`, with its text. That leaves out `examples/`. */
 export function listSources(): readonly Source[] {
   return globSync(`{${FOLDERS}}/**/*.{ts,cts,mts,js,cjs,mjs}`, { cwd: ROOT })
     .sort()
@@ -29,7 +29,7 @@ export function stripComments(text: string): string {
   return text.replace(stringOrComment, (found, string?: string) => string ?? found.replace(/[^\n]/g, ''));
 }
 
-/** Every module that a file names in an import, an export or a require. */
+/** Lists every module that a file names in an import, an export or a require. */
 export function imports(source: Source): readonly string[] {
   const code = stripComments(source.text);
   const patterns = [
@@ -42,7 +42,7 @@ export function imports(source: Source): readonly string[] {
 
 export const isLocal = (name: string): boolean => name.startsWith('.') || name.startsWith('/');
 
-/** The repository's own files that a file imports, relative to the repository. */
+/** Lists the repository's own files that a file imports, relative to the repository. */
 export function localImports(source: Source): readonly string[] {
   return imports(source)
     .filter(isLocal)
@@ -68,7 +68,7 @@ export function graphOf(sources: readonly Source[], groupOf: (path: string) => s
   return graph;
 }
 
-/** Import circles, each as `a -> b -> a`. Not all of them, but at least one if there is any. */
+/** Lists import cycles, each as `a -> b -> a`. It may miss some, but finds at least one if there is any. */
 export function circles(graph: Graph): readonly string[] {
   const found: string[] = [];
   const done = new Set<string>();

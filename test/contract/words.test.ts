@@ -3,7 +3,7 @@ import { listSources, stripComments } from './sources.ts';
 
 const STRING_PATTERN = /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
 
-/** After nested template literals, `withoutComments` may take a comment for a string. */
+/** After nested template literals, `stripComments` may take a comment for a string. */
 const COMMENT_LINE_PATTERN = /^\s*(\/\/|\/\*| \*).*$/gm;
 
 /** Returns the sentences that use a form of "hold". Ids and interpolated code do not count. */

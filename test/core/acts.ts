@@ -40,7 +40,7 @@ export const capacityAct = (
 /** The act that sends users to the standby with the traffic strategy `stop`. */
 export const PUT_FLAG: Act = { kind: 'put-flag', flag: 's3://muster-flag-usw2/shop/standby-is-active' };
 
-/** What could not be set back. */
+/** Builds the record of a resource, such as `ecs web`, that Muster failed to change or roll back. */
 export const notAdjusted = (
   words: string,
   code = 'silent',

@@ -19,7 +19,7 @@ import { hashPlan } from '../../core/plan/plan.ts';
 import { abortsOf } from './fixture.ts';
 import { HOMES, homeOf } from './homes.ts';
 
-/** A team of four, an application of two services, and a ledger that is written as the product writes it. */
+/** The text of the `muster.yaml` behind `TEAM_CONFIG`. */
 const YAML = `
 version: 1
 slack: { team_id: T0HARBOUR, app_id: A0MUSTER, channel: C0DR }
@@ -87,7 +87,7 @@ export interface TopologyScene {
   readonly traffic?: 'home' | 'standby' | 'mixed' | 'neither';
 }
 
-/** Its probes in two looks; without any, everything is silent. */
+/** Builds home's health from the scene's `parts`, `probes` or `verdict`. Without any of them, home is lost. */
 function homeIn({ probes, verdict, parts }: TopologyScene): Topology['home'] {
   if (parts !== undefined) return homeOf(parts, DRAWN_AT);
   if (probes === undefined && verdict !== undefined && verdict !== 'lost') return homeOf(HOMES[verdict], DRAWN_AT);
@@ -178,7 +178,7 @@ export class OperationStreams {
     return record;
   }
 
-  /** An event of the operation; the type names its data. */
+  /** Appends an event to the operation's own stream. */
   op<T extends NewEvent['type']>(type: T, data: EventData[T], by = 'muster'): this {
     const event = { type, by, data } as NewEvent;
     this.append(`op#us-west-2#${this.id}`, event);
@@ -207,7 +207,7 @@ export class OperationStreams {
     return this;
   }
 
-  /** What the stream `abort#` gets beside an event. */
+  /** Appends the event that Muster would write to the stream `abort#` along with this one, if there is any. */
   #beside(event: NewEvent): void {
     const [beside] = abortsOf([{ event, at: this.now }], []);
     if (beside !== undefined) this.append(`abort#us-west-2#${this.id}`, beside.event);

@@ -12,7 +12,10 @@ export function withWorkers(app: ApplicationConfig = getShop()): ApplicationConf
   };
 }
 
-/** `orders` is desired and running. `lost`: nothing answers. `apis-silent`: only the application does. */
+/**
+ * What runs in a region. `orders` has the desired and the running count, and `door` is the health check's result. With
+ * `lost`, nothing answers. With `apis-silent`, the application answers and AWS's APIs do not.
+ */
 type Runs =
   | { web?: number; orders?: readonly [number, number]; nightly?: boolean; door?: HealthAnswer['result'] }
   | 'lost'
@@ -20,7 +23,7 @@ type Runs =
 
 /** Where the writer and the users are, and which tasks and workers run in each region. */
 export interface WorkloadScene {
-  /** Null while it moves. */
+  /** The writer's region, or null while the writer moves. `none` means that there is no database. */
   readonly writer: string | null | 'unknown' | 'none';
   readonly hasNoFollower?: true;
   readonly users: readonly string[] | 'unknown';
@@ -34,7 +37,10 @@ export const AT_HOME: WorkloadScene = { writer: HOME, users: [HOME] };
 /** The writer and the users are in the standby. */
 export const AWAY: WorkloadScene = { writer: STANDBY, users: [STANDBY] };
 
-/** Builds a placement with counts of tasks and workers. By default both regions serve, and neither runs a worker. */
+/**
+ * Builds a placement with counts of tasks and workers. By default each region is healthy, and runs one task of `web`
+ * and no worker.
+ */
 export function buildWorkloadPlacement(
   { writer, hasNoFollower, users, home = {}, standby = {} }: WorkloadScene,
   seconds = 5_000,

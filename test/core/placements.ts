@@ -10,7 +10,7 @@ import { timeAt } from './fixture.ts';
 export const HOME = 'us-east-1';
 export const STANDBY = 'us-west-2';
 
-/** `lost`: nothing answers. `api-silent` and `api-throttled`: only the APIs fail. */
+/** A region's health. With `lost`, nothing answers. With `api-silent` or `api-throttled`, only AWS's APIs fail. */
 type RegionState = HealthAnswer['result'] | 'lost' | 'page' | 'database-down' | 'api-silent' | 'api-throttled';
 
 /** How a placement differs from that of a healthy application at home. */
@@ -18,7 +18,7 @@ export interface PlacementScene {
   readonly seconds?: number;
   readonly home?: RegionState;
   readonly standby?: RegionState;
-  /** `none`: there is no database. */
+  /** The writer's region, or null while the writer moves. `none` means that there is no database. */
   readonly writer?: string | null | 'none' | 'unknown';
   readonly takesRemoteWrites?: boolean;
   readonly hasNoFollower?: true;
@@ -26,7 +26,7 @@ export interface PlacementScene {
   readonly detach?: { readonly from: string; readonly isReachedByBoth: boolean };
   readonly isEndpointUnverified?: true;
   readonly dns?: readonly string[] | 'unknown';
-  /** Left out: as the first region of `dns` answers. */
+  /** The answer that users get. By default it is that of the first region in `dns`. */
   readonly users?: HealthAnswer['result'];
 }
 

@@ -17,11 +17,11 @@ import {
   STANDBY,
 } from './fixture.ts';
 
-/** The application after a promote: it runs in the standby region, and home's cluster follows the writer there. */
+/** Builds the global cluster after a promote: the writer is in the standby, and home's cluster follows it. */
 export const moved = (change: Partial<DatabaseObserved> = {}): DatabaseObserved =>
   observedDatabase({ members: listMembers('standby'), ...change });
 
-/** The same as home's RDS has it: home's cluster is the one that takes over. */
+/** Builds the same global cluster as RDS reports it at home. `standbyCluster` is home's, because it takes over. */
 export const movedAtHome = (change: Partial<DatabaseObserved> = {}): DatabaseObserved =>
   moved({
     standbyCluster: known({
@@ -57,5 +57,5 @@ export function buildFailbackPlanAndFacts(change: Partial<Topology> = {}, app = 
   return result.value;
 }
 
-/** The application as a step sees it on the way home. */
+/** Returns the application as the steps of a failback see it, with `home` and `standby` swapped. */
 export const shopHome = (app = getShop()) => orientAppForMove(app, { from: STANDBY });

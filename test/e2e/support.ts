@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-/** Runs a program, and returns its output. It rejects if the program fails. */
+/** Runs a program, and returns its `stdout` and `stderr`. It rejects if the program fails. */
 export const execute = promisify(execFile);
 
 /** Prints a line of the scenario's story. */
@@ -41,7 +41,10 @@ export function serialize(work: () => Promise<unknown>): () => Promise<void> {
 
 type Missing = false | undefined;
 
-/** Returns the first thing that `find` finds. The limit is for a run that hangs, and not for a busy machine. */
+/**
+ * Polls `find` until it returns a value, and throws after `limit_s`. The limit is generous, so that only a run that
+ * hangs reaches it.
+ */
 export async function waitFor<T>(
   what: string,
   find: () => T | Missing | Promise<T | Missing>,

@@ -3,7 +3,7 @@ import { vi } from 'vitest';
 
 /** A call that `fakeAws` has received. */
 export interface FakeAwsCall {
-  /** `DescribeServices`. */
+  /** The command's name, such as `DescribeServices`. */
   readonly name: string;
   readonly region: string;
   readonly input: Readonly<Record<string, unknown>>;
@@ -23,13 +23,13 @@ interface Sending {
   readonly config: { region(): Promise<string> };
 }
 
-/** The class below every client: one place for all of them. */
+/** The prototype from which every SDK client inherits `send`, so that one spy covers all clients. */
 const base = Object.getPrototypeOf(ECSClient.prototype) as Sending;
 
 /**
- * Makes every SDK client answer from this table of commands, until the test's mocks are restored. A command that is
- * not in the table times out. Returns the list to which each call is added. Nothing is validated or signed: the
- * simulator tests that.
+ * Makes every SDK client answer from this table of commands, until the test's mocks are restored. A command that is not
+ * in the table fails at once with a `timeoutError`. Returns the list to which each call is added. Requests are not
+ * validated, signed or retried, so test those parts against the simulator.
  */
 export function fakeAws(answers: Readonly<Record<string, FakeAwsAnswer>> = {}): FakeAwsCall[] {
   const calls: FakeAwsCall[] = [];
@@ -57,9 +57,12 @@ export function answerInTurn(...answers: readonly (object | Error)[]): () => obj
   };
 }
 
-/** Builds the SDK's error for an HTTP 400: AWS refused the call, so it had no effect. */
+/**
+ * Builds the SDK's error for an HTTP 400, with which AWS refuses a call. If there were several `attempts`, an earlier
+ * one may have taken effect.
+ */
 export const clientError = (name: string, attempts = 1): Error => answered(name, 400, attempts);
-/** S3's answer to HEAD for a bucket that is in this other region. */
+/** Builds the error with which S3 answers a HEAD request for a bucket that is in this other region. */
 export const redirect = (region: string): Error =>
   Object.assign(answered('Unknown', 301, 1), { $response: { headers: { 'x-amz-bucket-region': region } } });
 /** Builds the SDK's error for an HTTP 500 after four attempts. The call may have taken effect. */

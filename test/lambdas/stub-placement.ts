@@ -2,7 +2,7 @@ import { vi } from 'vitest';
 import type { Observer } from '../../lambdas/engine/dependencies.ts';
 import { buildWorkloadPlacement, type WorkloadScene } from '../core/placed.ts';
 
-/** The observer of a test's world. No time passes between two observations. */
+/** The observer that tests pass to Muster. It rejects until `stubPlacement` is called, and it never sleeps. */
 export const observer: Observer = {
   observePlacement: () => Promise.reject(new Error('the test has not said where the application is')),
   getNow_ms: () => Date.now(),

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import https from 'node:https';
 import { vi } from 'vitest';
 
-/** What resolvers and the application answer, below `lambdas/aws/web.ts`. */
+/** The network that `lambdas/aws/web.ts` reaches in a test: the resolvers and the application. */
 export interface Net {
   /** Returns the addresses for `resolver name type`, or undefined if the name does not exist. An `Error` is thrown. */
   resolve: (resolver: string, name: string, type: 'A' | 'AAAA' | 'PTR') => readonly string[] | Error | undefined;
@@ -30,7 +30,7 @@ export interface Reply {
 /** The answers of resolvers and of the application, which a test sets, and the requests that they have received. */
 export const fakeNetwork: Net = { resolve: () => undefined, ask: () => ({ status: 200 }), looked: [], sent: [] };
 
-/** As `https.request`, as far as `ask` uses it. */
+/** Replaces `https.request`, with only the features that Muster uses. */
 function request(options: Sent, answer: (incoming: EventEmitter) => void) {
   const outgoing = new EventEmitter() as EventEmitter & { end(): void; destroy(error: Error): void };
   outgoing.destroy = (error) => void outgoing.emit('error', error);

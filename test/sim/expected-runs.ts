@@ -35,7 +35,7 @@ export const AWS_RUNS: readonly ExpectedRun[] = [
   { scenario: 'approval-aged', outcome: 'aborted', ...stays },
 ];
 
-/** AWS says something else of the database than expected: `database-grey.test.ts`. */
+/** AWS says something else of the database than expected: `data/database-grey.test.ts`. */
 export const DATABASE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'status-of-instances', ...moved },
   { scenario: 'stale-reads', ...moved, database: 'switchover', asksHome: true },
@@ -58,7 +58,7 @@ export const DATABASE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'adopt-then-abort', outcome: 'declined', database: 'none', writer: 'standby', traffic: 'home' },
 ];
 
-/** Users travel while Aurora works: `early.test.ts`. */
+/** Users travel while Aurora works: `moves/early.test.ts`. */
 export const EARLY_RUNS: readonly ExpectedRun[] = [
   { scenario: 'traffic-travels-early', ...moved },
   { scenario: 'planned-travels-early', ...moved, database: 'switchover', asksHome: true },
@@ -68,7 +68,7 @@ export const EARLY_RUNS: readonly ExpectedRun[] = [
   { scenario: 'failover-hangs-early', ...moved, database: 'detach' },
 ];
 
-/** The goal must still stand at the end, and the traffic is where users are: `goal.test.ts`. */
+/** The goal must still stand at the end, and the traffic is where users are: `moves/goal.test.ts`. */
 export const GOAL_RUNS: readonly ExpectedRun[] = [
   { scenario: 'capacity-set-back', ...moved, takenAway: true },
   { scenario: 'scaling-suspended', ...moved },
@@ -79,14 +79,14 @@ export const GOAL_RUNS: readonly ExpectedRun[] = [
   { scenario: 'several-names', ...moved },
 ];
 
-/** Home runs more than muster.yaml says: `load.test.ts`. */
+/** Home runs more than muster.yaml says: `compute/load.test.ts`. */
 export const LOAD_RUNS: readonly ExpectedRun[] = [
   { scenario: 'home-grew', ...moved },
   { scenario: 'home-grew-slow-approval', ...moved },
   { scenario: 'home-grew-quota', ...moved },
 ];
 
-/** The standby's database is headless or small: `standby-instance.test.ts`. */
+/** The standby's database is headless or small: `data/standby-instance.test.ts`. */
 export const INSTANCE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'headless', ...moved },
   { scenario: 'headless-declined', outcome: 'declined', ...stays },
@@ -94,7 +94,7 @@ export const INSTANCE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'small-standby', ...moved },
 ];
 
-/** Teams have record sets of every kind: `routing.test.ts`. */
+/** Teams have record sets of every kind: `traffic/routing.test.ts`. */
 export const ROUTING_RUNS: readonly ExpectedRun[] = [
   { scenario: 'pair-planned', ...moved, database: 'switchover', asksHome: true },
   { scenario: 'weighted-home-lost', ...moved, mayOverlap: true },
@@ -114,7 +114,7 @@ export const ROUTING_RUNS: readonly ExpectedRun[] = [
   { scenario: 'weighted-no-check', ...moved, mayOverlap: true, late_s: 2_400 },
 ];
 
-/** Other tools have changed what muster.yaml names: `changed-elsewhere.test.ts`. */
+/** Other tools have changed what muster.yaml names: `moves/changed-elsewhere.test.ts`. */
 export const CHANGED_RUNS: readonly ExpectedRun[] = [
   { scenario: 'blue-green-deployed', ...moved },
   { scenario: 'service-deleted', ...moved },
@@ -143,7 +143,9 @@ export const MUSTER_RUNS: readonly ExpectedRun[] = [
   { scenario: 'two-engineers-at-once', ...moved },
 ];
 
-/** The region being left is kept quiet, however it comes back and however the operation ends: `fence.test.ts`. */
+/**
+ * The region being left is kept quiet, however it comes back and however the operation ends: `compute/fence.test.ts`.
+ */
 export const FENCE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'fence-confirmed-by-listener', ...moved },
   { scenario: 'shared-load-balancer', ...moved },
@@ -169,13 +171,13 @@ export const FENCE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'unfenced-by-two', ...moved },
 ];
 
-/** Workers move too: `workers.test.ts`. */
+/** Workers move too: `compute/workers.test.ts`. */
 export const WORKER_RUNS: readonly ExpectedRun[] = [
   { scenario: 'workers', ...moved, mayOverlap: true },
   { scenario: 'workers-planned', ...moved, database: 'switchover', asksHome: true },
 ];
 
-/** What is reported of the loss: `loss.test.ts`. */
+/** What is reported of the loss: `data/loss.test.ts`. */
 export const LOSS_RUNS: readonly ExpectedRun[] = [
   { scenario: 'slow-approval', ...moved },
   { scenario: 'home-flickers', ...moved },
@@ -186,7 +188,10 @@ export const LOSS_RUNS: readonly ExpectedRun[] = [
   { scenario: 'home-flickers-mid-move', ...moved },
 ];
 
-/** What home's state asks for, and what one look is not enough for: `verdict.test.ts`; locks of people: `locks.test.ts`. */
+/**
+ * What home's state asks for, and what one look is not enough for: `alerts/verdict.test.ts`; locks of people:
+ * `approvals/locks.test.ts`.
+ */
 export const VERDICT_RUNS: readonly ExpectedRun[] = [
   { scenario: 'burst-of-three-seconds', ...moved, database: 'switchover', asksHome: true },
   { scenario: 'front-door-503-database-healthy', ...moved, database: 'switchover', asksHome: true },
@@ -196,14 +201,14 @@ export const VERDICT_RUNS: readonly ExpectedRun[] = [
   { scenario: 'slow-lag', ...moved },
 ];
 
-/** Muster is deployed in the middle: `deploys.test.ts`. */
+/** Muster is deployed in the middle: `engine/deploys.test.ts`. */
 export const DEPLOY_RUNS: readonly ExpectedRun[] = [
   { scenario: 'deploy-mid-operation', ...moved },
   { scenario: 'deploy-before-decision', ...moved },
   { scenario: 'deploy-after-approval', ...moved, ownFault: true },
 ];
 
-/** Data beside the database: `stores.test.ts`. */
+/** Data beside the database: `data/stores.test.ts`. */
 export const STORE_RUNS: readonly ExpectedRun[] = [
   { scenario: 'stores-only', ...moved, database: 'none', writer: null },
   { scenario: 'strongly-consistent-table', ...moved, database: 'none', writer: null },
@@ -230,7 +235,11 @@ export const EVERY_RUN: readonly ExpectedRun[] = [
   ...VERDICT_RUNS,
 ];
 
-/** Approvals that do not come, and what the reconciler does later: `reconciler.test.ts`; fifty clicks: `first-slice.test.ts`; no request: `verdict.test.ts`; a home that stops before users move: `stores.test.ts`. */
+/**
+ * Approvals that do not come, and what the reconciler does later: `engine/reconciler.test.ts`; fifty clicks:
+ * `rehearsals/first-slice.test.ts`; no request: `alerts/verdict.test.ts`; a home that stops before users move:
+ * `data/stores.test.ts`.
+ */
 export const ELSEWHERE: readonly string[] = [
   ...Object.keys(PROTECTION_GAPS),
   'fifty-clicks',
@@ -261,7 +270,7 @@ export const ELSEWHERE: readonly string[] = [
   'locked-by-people',
   'one-region-table',
   'one-region-aborted',
-  // armed.test.ts
+  // approvals/armed.test.ts
   'users-moved-people-asleep',
   'armed-home-lost',
   'armed-slack-gone',
@@ -274,21 +283,21 @@ export const ELSEWHERE: readonly string[] = [
   'armed-apis-then-lost',
   'armed-blip-then-lost',
   'armed-short-cut',
-  // withheld-rights.test.ts
+  // access/withheld-rights.test.ts
   'lowered-while-away',
-  // replica.test.ts
+  // data/replica.test.ts
   'replica',
   'replica-planned',
   'replica-shared-name',
   'replica-backing-up',
   'replica-broken',
-  // count-drivers.test.ts
+  // compute/count-drivers.test.ts
   'eks',
   'eks-pods-linger',
   'eks-scaled-back',
   'eks-forbidden',
   'driver-answers-nonsense',
-  // switches.test.ts
+  // traffic/switches.test.ts
   'accelerator-both-open',
   'accelerator-unhealthy',
   'accelerator-ignores-dial',
@@ -296,7 +305,7 @@ export const ELSEWHERE: readonly string[] = [
   'name-api-lost',
   'switch-functions',
   'switches-undone',
-  // own-steps.test.ts
+  // moves/own-steps.test.ts
   'own-steps',
   'own-step-fails',
   'own-step-silent',

@@ -1,8 +1,8 @@
 import { rehearse } from '../../sandbox/rehearsal/rehearse.ts';
 
 /**
- * Plays a scenario, and throws if it breaks an invariant (sandbox/rehearsal/invariants/). Tests play scenarios only
- * through it.
+ * Plays a scenario, and throws if it breaks an invariant (sandbox/rehearsal/invariants/). Tests in test/sim and
+ * test/infra must call it instead of `rehearse`.
  */
 export const rehearseOrThrow: typeof rehearse = async (options) => {
   const run = await rehearse(options);

@@ -9,12 +9,12 @@ import type { WireRequest, WireResponse } from '../../simulator/wire.ts';
 import { snapshot } from './snapshot.ts';
 import type { Stage } from './world.ts';
 
-/** Long enough for every answer to be on the screen: a look at a lost region takes some seconds. */
+/** The time to wait for every answer to appear. Muster needs some seconds to observe a lost region. */
 const SETTLE_S = 20;
 
 export const secretOf = (world: World): string => world.slack.workspace.spec.signingSecret;
 
-/** A request as Slack would sign and send it now. */
+/** Builds a request with this body, signed as Slack would sign it now. */
 export function signed(world: World, body: string): WireRequest {
   const timestamp_s = Math.floor(world.clock.now_ms() / 1000);
   const url = new URL(world.deployment.requestUrl);
@@ -31,7 +31,7 @@ export function commandRequest(world: World, user: string, text: string, changes
   return signed(world, commandBody({ ...commandForm(typed, world.slack.workspace), ...changes }));
 }
 
-/** A button as found in a message, with what an attacker would change about it. */
+/** Returns a message's button and the id of its block. Throws if the message has no such button. */
 export function buttonOf(message: Message, actionId: string): { readonly blockId: string; readonly element: Json } {
   for (const block of message.blocks) {
     const elements = Array.isArray(block['elements']) ? (block['elements'] as readonly Json[]) : [];
@@ -62,12 +62,12 @@ export async function post(stage: Stage, request: WireRequest): Promise<WireResp
   return answer;
 }
 
-/** What `user` was told since: ephemeral answers, Slack's own complaints, and the dialog that is open. */
+/** What a user saw after an action: ephemeral answers, Slack's own error notices, and the open dialog. */
 export interface Told {
   readonly ephemeral: readonly string[];
   readonly notices: readonly string[];
   readonly dialog: string;
-  /** Why the dialog refuses. */
+  /** The reason with which the dialog refuses, if it does. */
   readonly refusal: string | undefined;
   readonly all: string;
 }
@@ -101,7 +101,7 @@ export async function toldBy(
 export const typeCommand = (stage: Stage, user: string, line: string): Promise<Told> =>
   toldBy(stage, user, () => stage.world.client.command(user, stage.config.slack.channel, line));
 
-/** Runs `action` and holds the whole world against what it was before. */
+/** Runs `action`, and expects the world's snapshot to be the same afterwards. */
 export async function expectUnchanged<T>(stage: Stage, action: () => Promise<T>): Promise<T> {
   const before = await snapshot(stage.world);
   const result = await action();
@@ -109,6 +109,6 @@ export async function expectUnchanged<T>(stage: Stage, action: () => Promise<T>)
   return result;
 }
 
-/** How often a function has been called through the Lambda service. */
+/** Counts the calls of Lambda's `Invoke`, for all functions together. */
 export const invocations = (world: World): number =>
   world.calls.filter((call) => call.service === 'lambda' && call.action === 'Invoke').length;

@@ -15,20 +15,26 @@ export interface ExpectedRun {
   readonly scenario: string;
   readonly outcome: OperationOutcome;
   readonly database: 'switchover' | 'failover' | 'detach' | 'adopted' | 'none';
-  /** Where the writer and the traffic are at the end; null: the application has no database. */
+  /** Where the writer is at the end, or null if the application has no database. */
   readonly writer: 'home' | 'standby' | null;
   readonly traffic: 'home' | 'standby';
-  /** A fault of Muster's own parts: then the overhead has no bound. */
+  /** One of Muster's own parts fails, so the run's overhead is not checked. */
   readonly ownFault?: true;
-  /** Another person undoes what Muster did: the time until it is restored has no bound. */
+  /** Another person undoes what Muster did, so the run's overhead is not checked. */
   readonly takenAway?: true;
-  /** Home's APIs do not take the capacity back: that is waited for after users are served, up to its own limit. */
+  /**
+   * Home's APIs fail to lower its capacity. Muster keeps trying after users are served, so the run's overhead is not
+   * checked.
+   */
   readonly homeKeepsCapacity?: true;
-  /** Aurora documents no fence that holds here: home may take writes beside the standby until it rejoins. */
+  /**
+   * Home takes writes beside the standby for a time, because Aurora documents no fence for this case. The run must show
+   * that overlap.
+   */
   readonly mayOverlap?: true;
-  /** A silent API costs its time limits, once each: so much more than the bound it may take. */
+  /** The seconds by which the overhead may exceed its bound, for example because calls to a silent API time out. */
   readonly late_s?: number;
-  /** Home is asked for its switchover: the one call that cannot be best effort. */
+  /** Muster calls home for the switchover. That is the only call to home that may be more than best effort. */
   readonly asksHome?: true;
 }
 
@@ -40,8 +46,9 @@ export interface Run {
 }
 
 /**
- * Plays a listed scenario, and judges its calls against the deployed policies. There is no HTTP between Muster and AWS:
- * both-ways.test.ts plays with it and demands the same run.
+ * Plays a listed scenario. With the default seed, it also checks that the deployed IAM policies allow Muster's calls.
+ * Muster reaches AWS without HTTP here, and test/sim/rehearsals/both-ways.test.ts checks for a few scenarios that HTTP
+ * gives the same run.
  */
 export async function playListedScenario(name: string, seed = '1'): Promise<Run> {
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
@@ -51,7 +58,10 @@ export async function playListedScenario(name: string, seed = '1'): Promise<Run>
   return run;
 }
 
-/** Plays a scenario that a test has written itself, with the example's configuration. */
+/**
+ * Plays any scenario, also one that a test has written itself, starting from the example's configuration. It does not
+ * check IAM.
+ */
 export async function playScenario(scenario: Scenario, seed: string): Promise<Run & LoadedDeployment> {
   const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const app = loaded.config.applications[scenario.application];
@@ -59,7 +69,10 @@ export async function playScenario(scenario: Scenario, seed: string): Promise<Ru
   return { ...(await rehearseOrThrow({ scenario, seed, ...loaded })), ...loaded, app };
 }
 
-/** That the run ended as its row says, and what must hold in every run. `late_s`: so much more than the bound it may take. */
+/**
+ * Expects the run to end as its row says, and checks what must hold in every run. The overhead may exceed its bound by
+ * `late_s` more seconds.
+ */
 export function expectRun(row: ExpectedRun, run: Run, late_s = 0): void {
   const { result, app } = run;
   expect({
@@ -76,7 +89,7 @@ export function expectRun(row: ExpectedRun, run: Run, late_s = 0): void {
   expectFinalMessage(row, run);
   if (row.ownFault !== true && row.takenAway !== true && row.homeKeepsCapacity !== true)
     expectSwift(result, late_s + (row.late_s ?? 0));
-  // What Muster says was lost at most is never less than what was lost.
+  // The reported bound of the loss must cover the true loss.
   if (result.rpo_s !== null && result.trueLoss_s !== null) {
     expect(result.rpo_s).toBeGreaterThanOrEqual(result.trueLoss_s);
   }
@@ -108,7 +121,7 @@ const METHODS = {
   RemoveFromGlobalCluster: 'detach',
 } as const;
 
-/** Whose call moved the writer: Muster's last accepted one, or an adopted one of another person. */
+/** Returns how the writer moved: by Muster's last accepted call, or `adopted` if another person moved it. */
 function databaseBy(result: RehearsalResult): ExpectedRun['database'] {
   if (result.steps.find((step) => step.id === 'promote-database')?.outcome === 'adopted') return 'adopted';
   const accepted = result.calls.filter((call) => call.service === 'rds' && call.outcome === 'ok');
@@ -122,7 +135,7 @@ function sideOf(app: ApplicationConfig, region: string | null): 'home' | 'standb
   return region === app.home ? 'home' : 'standby';
 }
 
-/** Spans of time in which both of the application's clusters took writes. */
+/** Lists the spans of time in which both of the application's clusters took writes. */
 export function overlaps({ world, app }: Run): { from_ms: number; to_ms: number }[] {
   const { database } = app;
   if (database.kind === 'none') return [];
@@ -137,7 +150,7 @@ export function overlaps({ world, app }: Run): { from_ms: number; to_ms: number 
   );
 }
 
-/** Accepted or not: calls to the region being left that something depends on. */
+/** Lists Muster's calls to home that are not best effort, whether AWS accepted them or not. */
 function neededCallsToHome({ result, app }: Run): string[] {
   // Route 53's control plane is in us-east-1, also if that region is not home.
   const needed = result.calls.filter(
@@ -146,7 +159,10 @@ function neededCallsToHome({ result, app }: Run): string[] {
   return needed.map((call) => `${call.service}:${call.action}`);
 }
 
-/** 15 s, or in a planned move 130 s for workers that stop; and the time that one more look takes. */
+/**
+ * Expects `fence` to end within 15 s, or within 130 s in a switchover, where workers must stop. One last poll may add 3
+ * s.
+ */
 function expectFenceBound(row: ExpectedRun, result: RehearsalResult): void {
   const fence = result.steps.find((step) => step.id === 'fence');
   const bound_s = row.database === 'switchover' ? 130 : 15;
@@ -162,17 +178,17 @@ const HEADLINES = {
   failed: 'FAILED',
 };
 
-/** The message’s `text` alone says how it ended, and what people do next. */
+/** Expects the message's `text` alone to say how the operation ended, and what people do next. */
 function expectFinalMessage(row: ExpectedRun, { result }: Run): void {
   const root = result.channel.find(({ ts }) => ts === result.message);
-  // What was refused has no operation, and no message but to the person who asked.
+  // A refused request has no operation, and only the requester gets a message.
   if (row.outcome === 'refused') expect(root).toBeUndefined();
   else if (row.outcome === 'succeeded')
     expect(root?.text).toMatch(/^DONE: .*(Nothing else is needed now|Do this now|Next: )/);
   else expect(root?.text).toMatch(new RegExp(`^${HEADLINES[row.outcome]}: .*/dr [a-z]+ [a-z]+`, 's'));
 }
 
-/** The bound on the time that Muster adds to the unavoidable part. */
+/** Expects Muster to add at most 5 % and 5 s to the unavoidable time, plus `late_s`. */
 function expectSwift({ overhead_s, lowerBound_s }: RehearsalResult, late_s: number): void {
   if (overhead_s === null || lowerBound_s === null) return;
   expect(overhead_s, `with a lower bound of ${lowerBound_s} s`).toBeLessThanOrEqual(0.05 * lowerBound_s + 5 + late_s);

@@ -49,6 +49,6 @@ export function parseConfigOrThrow(text: string): Config {
   throw new Error(`${result.failure.map((problem) => formatConfigProblem(problem)).join('\n')}\n\n${text}`);
 }
 
-/** A file with this one application, and with other keys beside it. */
+/** Builds a configuration whose only application is `till`. `more` adds or replaces top-level keys. */
 export const fileOf = (till: object = TILL, more: object = {}): Config =>
   parseConfigOrThrow(stringify({ ...FILE, applications: { till }, ...more }, { aliasDuplicateObjects: false }));

@@ -9,7 +9,7 @@ import type { SeedChanges } from '../../sandbox/world/seed-changes.ts';
 import { createWorld, type World } from '../../sandbox/world/world.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 
-/** Three in the morning, UTC. */
+/** The time at which a world begins by default, shortly before three in the morning, UTC. */
 export const START_MS = Date.parse('2026-11-20T02:54:00Z');
 /** Long enough for metrics to exist and for caches to be warm. */
 const WARM_UP_S = 120;
@@ -27,7 +27,7 @@ export interface Stage {
   until(condition: () => boolean, limit_s?: number): Promise<void>;
 }
 
-/** Built once for a test file. */
+/** The example's configuration and its built code, which all calls of `setStage` share. */
 let built: Promise<{ readonly config: Config; readonly artifacts: Artifacts }> | undefined;
 async function build(): Promise<{ readonly config: Config; readonly artifacts: Artifacts }> {
   const config = await loadConfigOrExample();
@@ -41,8 +41,8 @@ async function changed(base: Config, change: (config: Config) => Config) {
 
 /**
  * Creates a warmed-up world that a test plays step by step. `change` edits the example's configuration. A broken
- * invariant fails the test at once, unless `allows` names it. `at` says when the world begins, how it differs, and
- * what runs in it.
+ * invariant fails the test at once, unless `allows` names it. `at` has the start time and further options of
+ * `createWorld`. The watch runs only with `at.isWatched`.
  */
 export async function setStage(
   seed: string,
@@ -80,7 +80,10 @@ export async function setStage(
   return { world, config, script, play, pass, until };
 }
 
-/** Plays `tell` in a world of its own, without a warm-up. A broken rule of every run fails it at once, unless `allows` has it. */
+/**
+ * Plays `tell` in a world of its own, without a warm-up. A broken invariant fails the test at once, unless `allows`
+ * names it.
+ */
 export function playWorld<T>(
   { start_ms, ...options }: Omit<Parameters<typeof createWorld>[0], 'clock' | 'seed'> & { readonly start_ms: number },
   tell: (world: World) => Promise<T>,
@@ -128,7 +131,7 @@ export function listStreamEvents(world: World, stream: string): readonly LedgerE
   return (world.ledger().get(stream) ?? []).map((record) => record.event);
 }
 
-/** Nothing of Muster is under way: executions closed, Slack has been told. */
+/** Returns whether Muster is idle: no execution is running, and no record of the ledger's stream is pending. */
 export function isQuiet(world: World): boolean {
   const { stepFunctions, deployment } = world;
   if (deployment.stream.pending > 0) return false;

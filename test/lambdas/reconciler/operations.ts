@@ -38,13 +38,13 @@ export const approvedAt = (seconds: number): readonly Timed[] => [
 /** The vote that `approvedAt` rests on. Ana's request counts as the other one. */
 export const APPROVING_VOTES = [castVote('bo', 'approve', 59, FORCED_PROMOTE.plan)];
 
-/** Builds the operation's last event. */
+/** Builds the event that ends the operation with this outcome. */
 export const operationEnded = (
   outcome: Extract<NewEvent, { type: 'operation-ended' }>['data']['outcome'],
   seconds: number,
 ): Timed => eventAt({ type: 'operation-ended', by: 'step:close', data: { outcome, why: 'so it went' } }, seconds);
 
-/** Builds the event that ends the step `fence` with this result. Any but `fenced` is unconfirmed. */
+/** Builds the event that ends the step `fence` with this result. Any result but `fenced` ends it as `unconfirmed`. */
 export const fenceStepDone = (fence: string, seconds: number): Timed =>
   eventAt(
     {
@@ -60,11 +60,11 @@ export const fenceStepDone = (fence: string, seconds: number): Timed =>
     seconds,
   );
 
-/** The standby's `web` before an operation. */
+/** The capacity of the standby's `web` before an operation. */
 export const IDLE = { min: 1, desired: 1, max: 2 };
 const afterwards = { min: 4, desired: 6, max: 24 };
 
-/** The standby's `web` was pre-warmed. */
+/** Builds the event in which `prewarm` scales up the standby's `web`. */
 export const prewarmed = (seconds: number): Timed =>
   eventAt(
     {
@@ -79,7 +79,7 @@ export const prewarmed = (seconds: number): Timed =>
     seconds,
   );
 
-/** A rehearsal started tasks of the standby's `web`. */
+/** Builds the event in which a drill's `scale-test` scales up the standby's `web`. */
 export const scaledForTest = (seconds: number): Timed =>
   eventAt(
     {
@@ -99,7 +99,7 @@ export const scaledForTest = (seconds: number): Timed =>
     seconds,
   );
 
-/** Home's `web` was stopped. */
+/** Builds the event in which `fence` scales home's `web` to zero. */
 export const homeStopped = (seconds: number): Timed =>
   eventAt(
     {
@@ -135,7 +135,7 @@ export const undone = (left: readonly FailedAdjustment[], seconds: number): Time
 
 export const hash = hashPlan(FORCED_PROMOTE.plan, hashText);
 
-/** A forced promote that succeeded at second 400, with what the fence step said of home. */
+/** Builds a forced promote that succeeded at second 400. `fence` is the result of its step `fence`. */
 export const promoted = (fence: string, more: readonly Timed[] = []): Operation =>
   buildOperation(
     [...approvedAt(60), fenceStepDone(fence, 70), noReturnAt(80), operationEnded('succeeded', 400), ...more],

@@ -23,7 +23,10 @@ import { APPROVING_VOTES, FORCED_PROMOTE, timeAt_ms } from './operations.ts';
 export type TimedEvent = ReturnType<typeof eventAt>;
 type Duty = (watch: ApplicationHistory, world: ReconcilerDependencies, guard: Guard) => Promise<void>;
 
-/** Sets up the reconciler, so many seconds after an operation's draft. `events` follow the operation's request. */
+/**
+ * Sets up the reconciler, so many seconds after an operation's draft. `events` follow the start of the operation's
+ * first approval round.
+ */
 export async function setUpReconciler(
   events: readonly TimedEvent[],
   seconds: number,
@@ -52,7 +55,7 @@ export async function setUpReconciler(
   const listNewEvents = (): NewEvent[] =>
     (ledger.streams.get(ledger.op(OPERATION_ID)) ?? []).slice(before).map(({ event }) => event as NewEvent);
   const listNewEventTypes = (): EventType[] => listNewEvents().map(({ type }) => type);
-  /** A newer operation takes the lock after the reconciler has read it. */
+  /** Lets a newer operation take the application's lock after the reconciler has read it. */
   const takeLock = (): void => {
     ledger.put(ledger.app('shop'), {
       type: 'operation-started',
@@ -60,12 +63,12 @@ export async function setUpReconciler(
       data: { operation: 'promote-shop-20261120-2400-0000', by: 'bo' },
     });
   };
-  /** Runs a duty of the reconciler, on the ledger as it was found or with other operations. */
+  /** Runs a duty of the reconciler on the history that was read during the set-up. `change` overrides its fields. */
   const run = (duty: Duty, change: Partial<ApplicationHistory> = {}): Promise<void> => {
     const seen = { ...watch, ...change };
     return duty(seen, world, createGuard(world, seen));
   };
-  /** The same a minute later. */
+  /** Reads the history from the ledger again, and runs a duty on it. The clock does not move. */
   const runAgain = async (duty: Duty, change: Partial<ApplicationHistory> = {}): Promise<void> =>
     run(duty, { ...change, ...(await loadRecentOperations(ledger, 'shop')) });
   return { world, watch, listNewEvents, listNewEventTypes, takeLock, ledger, run, runAgain };

@@ -60,7 +60,10 @@ export function listChanges<A>(decision: Decision<A>): readonly StepChange<A>[] 
 export const listDecidedActs = <A>(decision: Decision<A>): readonly Act[] =>
   listChanges(decision).map(({ act }) => act);
 
-/** Builds the context of a step's `decide`, so many seconds after the draft. The step began at second 100. */
+/**
+ * Builds the context of a step's `decide`, so many seconds after the draft. `elapsed_s` counts from second 100, but
+ * `state` comes only from `events`.
+ */
 export function buildStepContext(
   step: StepId,
   seconds: number,
@@ -73,7 +76,7 @@ export function buildStepContext(
     events?: Parameters<typeof approvedOperation>[0];
     from?: ReturnType<typeof buildPlanAndFacts>;
     app?: ReturnType<typeof getShop>;
-    /** Whose request it is. */
+    /** The requester. */
     by?: string;
   } = {},
 ) {
@@ -90,7 +93,7 @@ export function buildStepContext(
   };
 }
 
-/** People approved a switchover first, and a failover in its place at this second. */
+/** Lists the events of a second approval round, in which ana and bo approve a forced failover at this second. */
 export function forcedLater(seconds: number) {
   const { plan, facts } = buildPlanAndFacts('lost');
   const data = {

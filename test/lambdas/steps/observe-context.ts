@@ -6,8 +6,8 @@ import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
 import { buildStepContext } from './fixture.ts';
 
 /**
- * Builds the context of a step's `observe` and `perform`. Its ledger begins empty, and `written` lists what the step
- * adds.
+ * Builds the context of a step's `observe` and `perform`. Its ledger begins empty, and `written` lists the events that
+ * the step adds to the operation's stream.
  */
 export function buildObserveContext(
   step: StepId,

@@ -14,7 +14,7 @@ const CONFIG = buildTestConfig();
 export const SHOP = getShop(CONFIG);
 const [step, by] = ['promote-database', 'step:promote-database'] as const;
 
-/** Builds the whole context of `promote-database`, which began at second 100. */
+/** Builds the whole context of `promote-database`, with an empty ledger. `elapsed_s` counts from second 100. */
 export function buildPromotionContext(from: Planned, events: History, seconds: number, app = SHOP): StepContext {
   const operation = approvedOperation(events, from, buildTerms(app));
   return {
@@ -34,7 +34,7 @@ export function buildPromotionContext(from: Planned, events: History, seconds: n
 export const databaseCalledAt = (act: Act, seconds: number) => stepActing(step, act, seconds, undefined, true);
 export const noted = (note: Note, seconds: number) =>
   eventAt({ type: 'step-noted', by, data: { step, note } }, seconds);
-/** A refusal that may pass. */
+/** Builds the note that AWS has refused a call because a switchover is running. The step will retry the call. */
 export const refused = (act: Act, seconds: number) =>
   eventAt(
     { type: 'step-noted', by, data: { step, note: { kind: 'failover-waits-for-switchover' }, refused: act } },

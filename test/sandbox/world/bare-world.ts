@@ -40,7 +40,7 @@ export function createBareWorld(changes: SeedChanges = {}, change: (config: Conf
     });
     await clock.run({ until: () => over, limit_ms: clock.now_ms() + seconds * 1000 });
   };
-  /** Lets time pass until it has ended. */
+  /** Runs the virtual clock until the promise settles, for at most ten simulated minutes. */
   const play = async <T>(made: Promise<T>): Promise<T> => {
     let ended = false;
     const result = made.finally(() => {
@@ -56,7 +56,10 @@ export function createBareWorld(changes: SeedChanges = {}, change: (config: Conf
       play(world.network.send(request, caller));
     return clientOptions(played, region);
   };
-  /** Returns what a person at a keyboard gets: the status, the header and the body, or the code of a failed connection. */
+  /**
+   * Sends a request as a user. Returns the status, the serving region and the body. If the connection fails, the status
+   * is the error's code.
+   */
   const get = async (url: string, { method = 'GET', headers = {} }: Partial<WireRequest> = {}) => {
     const request = { method, url: new URL(url), headers, body: new Uint8Array() };
     try {
@@ -76,7 +79,7 @@ export function createBareWorld(changes: SeedChanges = {}, change: (config: Conf
   return { world, clock, pass, play, options, get, shop: running('shop'), blog: running('blog') };
 }
 
-/** Every ECS service of the application gets tasks in its standby. */
+/** Scales each of the application's ECS services in the standby to its `idle.max`. */
 export function startStandby(world: World, { config }: RunningApplication): void {
   for (const service of config.services) {
     if (service.kind !== 'ecs') continue;

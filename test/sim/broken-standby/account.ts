@@ -26,7 +26,7 @@ export interface AccountSetup {
   readonly plant?: (account: Account) => unknown;
 }
 
-/** A way in which a standby is broken, with the verdict and the words that readiness must have for it. */
+/** A way to break the standby, with the check that must notice it, and the verdict and words of its finding. */
 export type Break = readonly [
   check: ReadinessCheckId,
   finds: `${'fail' | 'warn'}: ${string}`,

@@ -165,7 +165,7 @@ export const DELETIONS: readonly Deletions[] = [
   { name: 'both regions', setup: combine(withBothRegions), checks: { 'traffic.standbyCheckId': 'both-regions' } },
 ];
 
-/** Only the deployed driver sees these, so examples.test.ts deletes them. */
+/** Only the deployed driver sees these, so test/sim/configurations/examples.test.ts deletes them. */
 export const KUBERNETES_KEYS = ['services.SIDE.namespace', 'services.SIDE.deployment'];
 
 /** All other keys that take a text, by the reason why they have no row above. */

@@ -39,7 +39,10 @@ const pointName = (value: string): AccountSetup => ({
     ),
 });
 
-/** The switches, and the team's own count driver. Those of EKS need the deployed code, and are in count-drivers.test.ts. */
+/**
+ * The switches, and the team's own count driver. Those of EKS need the deployed code, and are in
+ * test/sim/compute/count-drivers.test.ts.
+ */
 export const BROKEN_DRIVERS: readonly Break[] = [
   ['traffic-switch', 'warn: users belong in us-east-1 alone', turnDial('standby', 100)],
   ['traffic-switch', 'fail: users belong in us-east-1 alone', turnDial('home', 0)],

@@ -12,7 +12,7 @@ import { directAws } from '../../../simulator/lambda/direct/plugin.ts';
 import { rehearseOrThrow } from '../rehearsed.ts';
 import { reworded } from '../reworded.ts';
 
-/** Every function writes its events with other words (reworded.ts). */
+/** Every function writes its events with other words (test/sim/reworded.ts). */
 const rewording: Plugin = {
   name: 'rewording',
   setup({ onLoad }) {

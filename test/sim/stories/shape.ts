@@ -2,8 +2,9 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { parseConfigOrThrow } from '../small-file.ts';
 
 /**
- * One choice of an application. A shape takes at most one word from each of the first three lines, and any of the
- * others.
+ * One choice of an application. A shape needs exactly one word from the second line. It takes at most one from the
+ * first, where the default is `aurora-cluster`, and one from the third, where it is `record`. The other words are
+ * options, and the parser refuses those that do not fit together.
  */
 export type ShapeWord =
   | ('aurora' | 'aurora-cluster' | 'replica' | 'no-db')
@@ -211,7 +212,10 @@ function buildApplication(shape: Shape): object {
   };
 }
 
-/** Builds a checked configuration with the applications `shop`, `blog` and `wiki`. Several are the waves of the group `all`. */
+/**
+ * Builds a validated configuration with one application for each list of words, named `shop`, `blog` and `wiki` in that
+ * order. Several applications form the group `all`, with one wave each.
+ */
 export function buildShape(...applications: readonly (readonly ShapeWord[])[]): Config {
   const shapes = applications.map(parseShape);
   const people = ['ana', 'bo', 'chen', 'dee', 'eli'].map((id) => [

@@ -27,7 +27,8 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
 // test/sim/broken-standby has the checks of the parts that muster.yaml names.
 // The example has no Auto Scaling group (checks.ec2.test.ts), no steps of its own (checks/own-steps.test.ts), is not armed,
 // and serves from home. It has no driver (checks.drivers.test.ts), and no deployed Muster (test/sim/access/own-means.test.ts).
-// A failed read never makes `execution-roles` unknown (execution-roles.test.ts), or the two checks of requests/.
+// A failed read never makes `execution-roles` unknown (test/core/compute/ecs/checks/execution-roles.test.ts),
+// or the two checks of core/features/readiness/requests/.
 // Nor does it make `service-settings` unknown (checks.service-settings.test.ts).
 // `standby-write` reads nothing from AWS (test/sim/ready/standby-write.test.ts).
 describe.each(

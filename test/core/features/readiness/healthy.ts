@@ -1,11 +1,11 @@
 import type { ReadRequest } from '../../../../core/checks/check.ts';
 import type { Answers } from './world.ts';
 
-/** What was asked for by name: each side of the example has its own. */
+/** Returns a field of the request, so that an answer can repeat the name that was asked for. */
 const named = ({ input }: ReadRequest<unknown>, key: string): string => String(input[key]);
 
 export const SECRET = 'arn:aws:secretsmanager:us-west-2:111122223333:secret:shop-AbCdEf';
-/** The standby's, as muster.yaml has it. */
+/** The standby's target group, as muster.yaml names it. */
 export const GROUP = 'arn:aws:elasticloadbalancing:us-west-2:111122223333:targetgroup/shop-web/fedcba9876543210';
 export const BALANCER = 'arn:loadbalancer/app/shop/1';
 const KEY = 'arn:aws:kms:us-west-2:111122223333:key/mrk-1';
@@ -19,7 +19,7 @@ const alias = (DNSName: string, Failover: string) => ({
   AliasTarget: { DNSName, EvaluateTargetHealth: false },
 });
 
-/** Everything that a task's variables may name, each region its own; the user pool is the same in both. */
+/** Lists a task's environment variables. They name the region's own resources, and one shared user pool. */
 export const environmentIn = (region: string) => [
   { name: 'ORDERS', value: `https://sqs.${region}.amazonaws.com/111122223333/orders` },
   { name: 'POOL', value: 'us-east-1_AbCdEfGh1' },
@@ -31,7 +31,7 @@ export const environmentIn = (region: string) => [
   },
 ];
 
-/** Three zones, as the subnets of every service are. */
+/** Lists a region's subnets, one in each of three Availability Zones. */
 const subnetsIn = (region: string) =>
   ['a', 'b', 'c'].map((zone) => ({
     SubnetId: `subnet-${zone}`,

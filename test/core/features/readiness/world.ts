@@ -16,8 +16,8 @@ type Answer = object | ((question: ReadRequest<unknown>) => object);
 export type Answers = { readonly [Action in ReadAction]?: Answer };
 
 /**
- * An answer that must not pass, and the first finding: its verdict with its id, and what of AWS its words must name, where the id
- * does not have it.
+ * A case that must not pass. `finds` is the verdict and id of the first finding, such as `fail: private-zone`. In a
+ * pair, `named` is a text that the finding's message must contain.
  */
 export type Row = readonly [
   what: string,
@@ -47,7 +47,7 @@ export const fakeAnswers =
     return parsed.output;
   };
 
-/** The example with a cache, a table and a pair of buckets, so that every check concerns it. */
+/** Returns the example's `shop` with a cache, a table and a pair of buckets, so that their checks apply too. */
 export function ready(): ApplicationConfig {
   const app = getShop();
   const drill = {

@@ -65,7 +65,10 @@ export function silentCheck(at_s: number): RecordedPlacement {
   return { placement, lostSince: { [HOME]: timeAt(-100) }, routedWhileUp: [HOME] };
 }
 
-/** The ledger of a ready application whose home is lost, at this second. `events` are those of the operation `ID`. */
+/**
+ * Builds the ledger of a ready application whose home is lost, at this second. `events` are those of the operation
+ * `OPERATION_ID`.
+ */
 export function createWorld(now_s: number, events: readonly Timed[] = [], of = CONFIG) {
   const ledger = createMemoryLedger({ now: () => new Date().toISOString() });
   const put = (stream: Stream, ...all: readonly Timed[]): void => {
