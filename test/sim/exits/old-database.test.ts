@@ -14,6 +14,9 @@ async function leaveLostHome(story: Story, how: 'promote' | 'detach' | 'by-hand'
   await story.wait(how === 'by-hand' ? 3 : 1.5);
   const promote = await story.run('promote shop');
   expect(promote?.ended?.outcome).toBe('succeeded');
+
+  // Slack shows the end a few seconds after the ledger has it.
+  await story.wait(0.1);
 }
 
 test.each([
