@@ -3,6 +3,7 @@ import type { Need } from '../../base/need.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
 import { isRescueMove } from '../../engine/entrances.ts';
 import { isHomeLost } from '../../engine/folds/lost-region.ts';
+import { findHomeRecovery } from '../../engine/home-recovery.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/runner/steps.ts';
 import { assessMove, type Evidence } from '../../plan/assessment/assess-move.ts';
@@ -37,13 +38,22 @@ export const isGateSkipped = ({ steps }: Operation): boolean =>
   [...steps.values()].some((state) => state.isGateSkipped && state.step !== 'preflight');
 
 /**
- * Returns whether the gate, the last check of whether the move will help, may still pause the move. It never does if
+ * Returns whether home serves users again before `fence` has ended, which takes long only if that step pauses.
+ * Before it, `preflight` asks about a recovery. After it, `promote-database` asks again if the possible loss has grown.
+ */
+const hasHomeReturnedBeforeFence = (operation: Operation): boolean =>
+  operation.steps.get('preflight')?.status === 'done' &&
+  operation.steps.get('fence')?.status !== 'done' &&
+  findHomeRecovery(operation) !== undefined;
+
+/**
+ * Returns whether the gate, the last check of whether the move will help, may still pause the move. It never does while
  * home is lost, since waiting helps no user.
  */
 export const canHoldMove = (operation: Operation): boolean =>
   isMove(operation.plan) &&
   operation.noReturn === undefined &&
-  operation.facts.verdict !== 'lost' &&
+  (operation.facts.verdict !== 'lost' || hasHomeReturnedBeforeFence(operation)) &&
   !isHomeLost(operation) &&
   !isGateSkipped(operation);
 
