@@ -52,7 +52,7 @@ export function formatPauseOutlook(operation: Operation, state: StepState, isSho
     case 'home-back':
       return formatCondition(`${plan.from} is lost again`);
     case 'approval-old':
-      // The gate never holds a move out of a lost home (core/engine/folds/pauses.ts).
+      // The gate never holds a move while home is lost (core/engine/folds/pauses.ts).
       return pause.cause === 'gate' && isMoveFromHome(plan)
         ? formatCondition(`${plan.from} is lost`)
         : formatRefusal('the approval is too old');

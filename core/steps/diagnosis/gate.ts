@@ -39,7 +39,7 @@ export const isGateSkipped = ({ steps }: Operation): boolean =>
 
 /**
  * Returns whether home serves users again before `fence` has ended, which takes long only if that step pauses.
- * Before it, `preflight` asks about a recovery. After it, `promote-database` asks again if the possible loss has grown.
+ * Before it, `preflight` asks about a recovery. After it, the standby's workers may run, so a wait is not harmless.
  */
 const hasHomeReturnedBeforeFence = (operation: Operation): boolean =>
   operation.steps.get('preflight')?.status === 'done' &&

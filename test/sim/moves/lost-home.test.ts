@@ -10,6 +10,8 @@ test('after home is lost, people are paged, and their promote serves users again
 
     await story.run('promote shop');
     expect(story.readUsers()).toEqual(['us-west-2 ok>us-west-2']);
+
+    await story.wait(0.1);
     expect(story.readSlack()).toContain('DONE');
   });
   expect(brokenRules).toEqual([]);
