@@ -69,8 +69,8 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     },
   );
 
-  test.each(['', '6', '1 2', 'one'])('it refuses the shard %j', (shard) => {
-    expect(runCopy(shard)).toMatchObject({ status: 2, stderr: expect.stringContaining('a number from 1 to 5') });
+  test.each(['', '7', '1 2', 'one'])('it refuses the shard %j', (shard) => {
+    expect(runCopy(shard)).toMatchObject({ status: 2, stderr: expect.stringContaining('a number from 1 to 6') });
   });
 
   test.each([

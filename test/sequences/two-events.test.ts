@@ -1,9 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { EXCEPTIONS } from './exceptions.ts';
-import { createFindings, formatCounts, formatViolations } from './findings.ts';
+import { createFindings, type Findings, formatCounts, formatViolations } from './findings.ts';
 import { playSequence, searchFrom } from './search.ts';
 import { STARTS } from './starts.ts';
+
+async function playWritten(sequence: string): Promise<Findings> {
+  const [startName, ...eventNames] = sequence.split(' ');
+  const start = STARTS.find(({ name }) => name === startName) ?? expect.unreachable();
+  const findings = createFindings();
+  expect(await playSequence(start, eventNames, findings, () => undefined)).toBeUndefined();
+  return findings;
+}
 
 test('the properties of the database call hold for every sequence of two events', async () => {
   const findings = createFindings();
@@ -20,12 +28,7 @@ test.each([
   'lost/busy wait replication-stops returns-impaired',
   'fence-refused/busy wait crash returns fence-breaks',
 ])('they hold for a longer sequence that once failed: %s', async (sequence) => {
-  const [startName, ...eventNames] = sequence.split(' ');
-  const start = STARTS.find(({ name }) => name === startName) ?? expect.unreachable();
-  const findings = createFindings();
-
-  expect(await playSequence(start, eventNames, findings, () => undefined)).toBeUndefined();
-  expect(formatViolations(findings)).toBe('');
+  expect(formatViolations(await playWritten(sequence))).toBe('');
 });
 
 test('a loss that Muster cannot know of fails the search, which names the shortest sequence', async () => {
@@ -39,4 +42,9 @@ test('a loss that Muster cannot know of fails the search, which names the shorte
 
 test.each(EXCEPTIONS)('the docs state the exception $name', ({ source: [file, quote] }) => {
   expect(readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8')).toContain(quote);
+});
+
+test.each(EXCEPTIONS)('the exception $name is still needed', async ({ example, name }) => {
+  const { exceptions } = await playWritten(example);
+  expect(exceptions.get(name)).toContain(example);
 });
