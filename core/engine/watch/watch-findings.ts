@@ -14,6 +14,7 @@ import { findFurtherWriteFailure } from '../further-writes.ts';
 import { findIntendedRegion, isSuccessfulMove } from '../intent.ts';
 import type { EventData, LedgerEvent } from '../ledger/ledger.ts';
 import type { Operation } from '../operation.ts';
+import { findLastRecovery } from './last-recovery.ts';
 import { isPlacementCurrent, type RecordedPlacement } from './placement-history.ts';
 import { findUnverifiedMove } from './routine-write.ts';
 
@@ -72,6 +73,7 @@ export function foldWatchFindings(app: ApplicationConfig, history: WatchHistory,
   const hasBothRegions = watched?.placement.regions[app.home] && watched.placement.regions[app.standby];
   if (!app.watch || !hasBothRegions || !isPlacementCurrent(watched, now)) return NO_FINDINGS;
   const alert = findOpenAlert(history, watched.placement);
+  const recoveredAt = findLastRecovery(events, operations);
   const writeWarning = findWriteWarning(history, watched.placement);
   const isStandbyReported = events.findLast((event) => event.type === 'standby-told')?.data.isOver === false;
   // The watch stops reporting on replication to the standby once the application runs there.
@@ -85,6 +87,7 @@ export function foldWatchFindings(app: ApplicationConfig, history: WatchHistory,
   );
   return {
     ...(alert && { alert }),
+    ...(recoveredAt && { recoveredAt }),
     ...(entrances.length > 0 && { entrances }),
     ...(writeWarning && { writeWarning }),
     ...(oldClients?.isUsed && { moveWithOldClients: oldClients.operation }),

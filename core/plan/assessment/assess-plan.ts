@@ -25,6 +25,7 @@ import { formatWriteWarning } from '../placement/users.ts';
 import { type Plan, type PlanResult, type PlanWithFacts, planPromoteMethod } from '../plan.ts';
 import { assessMove, type Evidence, listSwitchFailures } from './assess-move.ts';
 import type { Assessment } from './assessment.ts';
+import { findOutageReturn } from './flapping.ts';
 import { isHomeOnlyHidden } from './hidden-home.ts';
 import { listNeeds } from './needs.ts';
 import { isReplicationStalled, proposeMethod, proposeMethodForTopology } from './proposal.ts';
@@ -81,8 +82,10 @@ function withAssessment(
     !hasWriterLeft &&
     listPossibleUserRegions(placement).join() === plan.from;
   const successes = inferSuccesses(app, placement);
+  const outageReturnedAt = findOutageReturn(topology.findings, placement.at);
   const { placements = [], ...earlier } = {
     ...(successes && { successes }),
+    ...(outageReturnedAt && { outageReturnedAt }),
     ...topology.earlier,
     ...(wasForcedHome && { wasForcedHome }),
     ...(hasResolverNearHome(app, topology) && { hasResolverNearHome: true }),

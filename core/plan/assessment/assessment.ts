@@ -32,6 +32,8 @@ export interface EarlierEvidence {
   /** The regions whose health endpoint has passed while they were passive. */
   readonly passedWhilePassive?: readonly string[];
   readonly successes?: SuccessHistory;
+  /** When the users' outage began, if the last one had just ended (flapping.ts). Absent before ledger version 12. */
+  readonly outageReturnedAt?: string;
   /** Why readiness last found that the record sets would not move users. */
   readonly recordsProblem?: string;
   /** Readiness's warning that the internet does not ask the hosted zone. */

@@ -25,6 +25,8 @@ import type { OpenAlert } from './open-alert.ts';
  */
 export interface WatchFindings {
   readonly alert?: OpenAlert | undefined;
+  /** When the users' last outage ended, by itself or by a move. Absent if the watch's newest events do not reach back to it. */
+  readonly recoveredAt?: string;
   readonly isStandbyFailing: boolean;
   /** See `Placement.writeWarning`. */
   readonly writeWarning?: string | undefined;

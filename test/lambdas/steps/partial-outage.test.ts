@@ -224,8 +224,26 @@ test('a partly failing target does not count as better than a home that flaps', 
   const listAt = (seconds: number, targetOk: number, events: Events) =>
     listObjections(app, planInOutage(app, 0), { ...buildCountedPlacement(0, targetOk), at: timeAt(seconds) }, events);
   const flap = [usersSeen('all', 102), usersSeen('none', 105)];
-  expect(listAt(110, 8, flap)).toEqual([expect.stringContaining('the failures there come and go')]);
+  expect(listAt(110, 8, flap)).toEqual([expect.stringContaining('their failures come and go')]);
   expect([listAt(110, 8, []), listAt(110, 10, flap), listAt(705, 8, flap)]).toEqual([[], [], []]);
+});
+
+test('the gate follows the flaps of an outage that had returned before the plan', () => {
+  const app = { ...getShop(), verify: { ...getShop().verify, needsWriter: false } };
+  const { plan, facts } = buildPlanAndFacts('healthy', { app });
+  const flap = (['none', 'all', 'none'] as const).map((canWrite, index) => {
+    const data = { at: timeAt(700 + index), canWrite, regions: [HOME], routedTo: [HOME], writer: HOME };
+    return eventAt({ type: 'users-observed', by: 'muster:reconciler', data }, 700 + index);
+  });
+  const listWith = (earlier: object) =>
+    listObjections(
+      app,
+      { plan, facts: { ...facts, earlier } },
+      { ...buildCountedPlacement(0, 4), at: timeAt(710) },
+      flap,
+    );
+  expect(listWith({ outageReturnedAt: timeAt(0) })).toEqual([expect.stringContaining('come and go')]);
+  expect(listWith({})).toEqual([]);
 });
 
 test('an objection to a partly failing target stands when its later checks prove nothing', async () => {

@@ -65,3 +65,28 @@ test('where both regions serve, an alert blames the standby only while home work
   expect(fold(events)).toMatchObject({ isStandbyFailing: true, alert: { failingRegion: STANDBY } });
   expect(fold(events, { placement: buildPlacement({ home: 'lost' }) }).isStandbyFailing).toBe(false);
 });
+
+test.each([
+  ['an open outage', false, [alertOf()]],
+  ['an all-clear', true, [alertOf(), alertOf({ service: 'served', was: 'not-served' })]],
+  ['an all-clear and a new outage', true, [alertOf({ service: 'served', was: 'not-served' }), alertOf()]],
+  ['a new outage after a move', true, [alertOf(), alertOf({ was: 'not-served', isAfterMove: true })]],
+  ['the first outage after a drill', false, [alertOf({ isAfterMove: true })]],
+  ['an outage that shrinks', false, [alertOf(), alertOf({ service: 'at-risk', was: 'not-served', isPartial: true })]],
+  [
+    'the end of a partial outage',
+    true,
+    [alertOf({ service: 'at-risk', isPartial: true }), alertOf({ service: 'served', was: 'at-risk' })],
+  ],
+  ['repaired APIs', false, [alertOf({ service: 'at-risk' }), alertOf({ service: 'served', was: 'at-risk' })]],
+])('%s shows a recovery of users: %s', (_, isRecovered, events) => {
+  expect(fold(events).recoveredAt).toBe(isRecovered ? timeAt(100) : undefined);
+});
+
+test('a recovery that only a waiting move saw counts, but not the end of a move’s own interruption', () => {
+  const users = (['none', 'all', 'none'] as const).map((canWrite, index) => ({ canWrite, at: timeAt(index) }));
+  const findRecovery = (noReturn?: object) =>
+    fold([alertOf()], { operations: [{ ...approvedOperation(), users, noReturn } as unknown as Operation] })
+      .recoveredAt;
+  expect([findRecovery(), findRecovery({ at: timeAt(0) })]).toEqual([timeAt(1), undefined]);
+});

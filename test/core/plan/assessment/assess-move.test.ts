@@ -240,3 +240,13 @@ test('an outage that has ended does not make a partly failing target better than
   };
   expect([10, 0].map((home) => listCodes(buildCountedPlacement(home, 4), { earlier }))).toEqual([['target-fails'], []]);
 });
+
+test('a partly failing target is no better than an outage that had just ended before the plan', () => {
+  const listAfter = (outage_s: number, standby: number) => {
+    const outageReturnedAt = new Date(Date.parse(at) - outage_s * 1000).toISOString();
+    const earlier = { passedWhilePassive: [STANDBY], outageReturnedAt };
+    return assess(buildCountedPlacement(0, standby), { earlier }).objections.map(({ says }) => says);
+  };
+  expect(listAfter(599, 4)).toEqual([expect.stringContaining('0 of 10 checks pass, but their failures come and go')]);
+  expect([listAfter(600, 4), listAfter(0, 10)]).toEqual([[], []]);
+});
