@@ -1,4 +1,4 @@
-import { isOutage } from '../../plan/placement/users.ts';
+import { hasPassedChecks, isOutage } from '../../plan/placement/users.ts';
 import type { LedgerEvent } from '../ledger/ledger.ts';
 import type { Operation } from '../operation.ts';
 
@@ -9,17 +9,21 @@ export const findLastRecovery = (events: readonly LedgerEvent[], [newest]: reado
     .sort()
     .at(-1);
 
-/** Uses the time of the record, because the `since` of a recovery can lie before outages that a running move has hidden. */
+/** Returns when the watch last recorded a recovery. Its `since` can lie before outages that a running move has hidden. */
 function findWatchedRecovery(events: readonly LedgerEvent[]): string | undefined {
   const changes = events.filter((event) => event.type === 'service-changed');
-  return changes.findLast(({ data: { isAfterMove, isPartial, service, was } }, index) => {
+  return changes.findLast(({ data: { isPartial, service, was } }, index) => {
     const wereUsersAffected = was === 'not-served' || changes[index - 1]?.data.isPartial;
-    return wereUsersAffected && (isAfterMove || (service !== 'not-served' && !isPartial));
+    return wereUsersAffected && service !== 'not-served' && !isPartial;
   })?.at;
 }
 
-/** The watch reports nothing while a move runs. Past its point of no return, the move itself interrupts users. */
+/**
+ * Returns when a waiting move last saw a recovery, which the watch does not report then. Past the point of no return,
+ * the move itself interrupts users.
+ */
 function findRecoveryDuringMove({ noReturn, users }: Operation): string | undefined {
-  const outageIndex = users.findLastIndex((seen, index) => isOutage(seen) && !isOutage(users[index + 1] ?? seen));
-  return noReturn === undefined && outageIndex >= 0 ? users[outageIndex + 1]?.at : undefined;
+  if (noReturn !== undefined) return undefined;
+  const conclusive = users.filter((seen) => isOutage(seen) || hasPassedChecks(seen));
+  return conclusive.findLast((seen, index) => !isOutage(seen) && isOutage(conclusive[index - 1] ?? seen))?.at;
 }

@@ -32,7 +32,7 @@ export interface EarlierEvidence {
   /** The regions whose health endpoint has passed while they were passive. */
   readonly passedWhilePassive?: readonly string[];
   readonly successes?: SuccessHistory;
-  /** When the users' outage began, if the last one had just ended (flapping.ts). Absent before ledger version 12. */
+  /** Set just after a recovery: when the next outage began, or the plan's time if no alert was open. Absent before ledger version 12. */
   readonly outageReturnedAt?: string;
   /** Why readiness last found that the record sets would not move users. */
   readonly recordsProblem?: string;

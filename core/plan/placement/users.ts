@@ -137,6 +137,10 @@ export function formatWriteNote({
 export const isOutage = ({ canWrite }: Pick<UsersObserved, 'canWrite'>): boolean =>
   canWrite === 'none' || canWrite === 'some';
 
+/** Returns whether the health checks passed. An observation with a `writeDoubt` has passed them too. */
+export const hasPassedChecks = ({ canWrite, writeDoubt }: UsersObserved): boolean =>
+  canWrite === 'all' || (canWrite === 'unknown' && writeDoubt !== undefined);
+
 /** Converts one region of a placement into the probes that home.ts evaluates. */
 export function listRegionProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
   const { answeringEntrance, frontDoor, cluster, services } = getRegionPlacement(placement, region);

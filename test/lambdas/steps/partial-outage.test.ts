@@ -224,7 +224,7 @@ test('a partly failing target does not count as better than a home that flaps', 
   const listAt = (seconds: number, targetOk: number, events: Events) =>
     listObjections(app, planInOutage(app, 0), { ...buildCountedPlacement(0, targetOk), at: timeAt(seconds) }, events);
   const flap = [usersSeen('all', 102), usersSeen('none', 105)];
-  expect(listAt(110, 8, flap)).toEqual([expect.stringContaining('their failures come and go')]);
+  expect(listAt(110, 8, flap)).toEqual([expect.stringContaining('users recovered only minutes ago')]);
   expect([listAt(110, 8, []), listAt(110, 10, flap), listAt(705, 8, flap)]).toEqual([[], [], []]);
 });
 
@@ -242,7 +242,7 @@ test('the gate follows the flaps of an outage that had returned before the plan'
       { ...buildCountedPlacement(0, 4), at: timeAt(710) },
       flap,
     );
-  expect(listWith({ outageReturnedAt: timeAt(0) })).toEqual([expect.stringContaining('come and go')]);
+  expect(listWith({ outageReturnedAt: timeAt(0) })).toEqual([expect.stringContaining('recovered only minutes ago')]);
   expect(listWith({})).toEqual([]);
 });
 
@@ -296,5 +296,5 @@ test('home flaps if it passed the plan’s checks under an open alert, and fails
     return listObjections(app, from, { ...buildCountedPlacement(0, 4), at: timeAt(110) });
   };
   // Under an alert about some users, the plan's checks may have passed by chance.
-  expect([listUnder(false), listUnder(true)]).toEqual([[expect.stringContaining('come and go')], []]);
+  expect([listUnder(false), listUnder(true)]).toEqual([[expect.stringContaining('recovered only minutes ago')], []]);
 });

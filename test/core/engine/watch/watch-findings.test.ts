@@ -70,7 +70,11 @@ test.each([
   ['an open outage', false, [alertOf()]],
   ['an all-clear', true, [alertOf(), alertOf({ service: 'served', was: 'not-served' })]],
   ['an all-clear and a new outage', true, [alertOf({ service: 'served', was: 'not-served' }), alertOf()]],
-  ['a new outage after a move', true, [alertOf(), alertOf({ was: 'not-served', isAfterMove: true })]],
+  [
+    'an outage that spreads after a declined request',
+    false,
+    [alertOf(), alertOf({ was: 'not-served', isAfterMove: true })],
+  ],
   ['the first outage after a drill', false, [alertOf({ isAfterMove: true })]],
   ['an outage that shrinks', false, [alertOf(), alertOf({ service: 'at-risk', was: 'not-served', isPartial: true })]],
   [
@@ -83,10 +87,13 @@ test.each([
   expect(fold(events).recoveredAt).toBe(isRecovered ? timeAt(100) : undefined);
 });
 
-test('a recovery that only a waiting move saw counts, but not the end of a move’s own interruption', () => {
-  const users = (['none', 'all', 'none'] as const).map((canWrite, index) => ({ canWrite, at: timeAt(index) }));
-  const findRecovery = (noReturn?: object) =>
-    fold([alertOf()], { operations: [{ ...approvedOperation(), users, noReturn } as unknown as Operation] })
-      .recoveredAt;
-  expect([findRecovery(), findRecovery({ at: timeAt(0) })]).toEqual([timeAt(1), undefined]);
+test.each([
+  ['a recovery', ['none', 'all', 'none'], undefined, 1],
+  ['a recovery after an inconclusive check', ['some', 'unknown', 'all', 'all'], undefined, 2],
+  ['only an inconclusive check', ['some', 'unknown', 'some'], undefined, undefined],
+  ['the end of its own interruption', ['none', 'all', 'none'], { at: timeAt(0) }, undefined],
+])('a move that saw %s', (_, answers, noReturn, recovered_s) => {
+  const users = answers.map((canWrite, index) => ({ canWrite, at: timeAt(index) }));
+  const operations = [{ ...approvedOperation(), users, noReturn } as unknown as Operation];
+  expect(fold([alertOf()], { operations }).recoveredAt).toBe(recovered_s && timeAt(recovered_s));
 });

@@ -247,6 +247,8 @@ test('a partly failing target is no better than an outage that had just ended be
     const earlier = { passedWhilePassive: [STANDBY], outageReturnedAt };
     return assess(buildCountedPlacement(0, standby), { earlier }).objections.map(({ says }) => says);
   };
-  expect(listAfter(599, 4)).toEqual([expect.stringContaining('0 of 10 checks pass, but their failures come and go')]);
+  expect(listAfter(599, 4)).toEqual([
+    expect.stringContaining('0 of 10 checks pass, but users recovered only minutes ago'),
+  ]);
   expect([listAfter(600, 4), listAfter(0, 10)]).toEqual([[], []]);
 });

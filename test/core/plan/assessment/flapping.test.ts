@@ -8,6 +8,7 @@ test.each([
   ['no earlier outage', undefined, 100, undefined],
   ['an alert just after a recovery', 0, 599, 599],
   ['an alert after a steady recovery', 0, 600, undefined],
+  ['an alert that stayed open through a recovery', 900, 0, 900],
   ['no alert yet, just after a recovery', 500, undefined, 1_000],
   ['no alert yet, after a steady recovery', 0, undefined, undefined],
 ])('finds the return of an outage with %s', (_, recovered_s, alert_s, returned_s) => {
