@@ -93,6 +93,7 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   SeeDrains: ['*'],
   SeeEndpointTargets: ['*'],
   SeePanelControls: ['route53-recovery-control::111122223333:controlpanel/0123456789abcdef/routingcontrol/*'],
+  SeeReplacements: ['*'],
   SeeStoreLags: ['*'],
   SeeGroupActivities: ['*'],
   SeeGroupSchedules: ['*'],
