@@ -18,7 +18,8 @@ export const NOTE_KINDS = splitWords(`
   target-released health-check-pinned old-database-answers rotation-set idle-minimums-set records-moved
   entrance-refused entrance-moved entrances-checked in-sync out-of-sync writes-stopped writes-again fence-broken
   set-back gate-closed gate-opened pause-ended partner-awaited partner-wait-ended partner-separated
-  partners-rejoined checks-pass check-failed further-writes main-entrance-checked experiment-started
+  partners-rejoined wave-awaited wave-wait-ended
+  checks-pass check-failed further-writes main-entrance-checked experiment-started
   isolation-failed stall-paged workers-left-behind capacity-set capacity-reached scaling-bounds-set
   scaling-bounds-refused scaling-bounds-answered workers-started old-worker-disabled some-workers-started
   minimum-released instance-serves instance-requested instance-refused instance-lost instance-ready

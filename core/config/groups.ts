@@ -8,19 +8,19 @@ import { formatCount } from '../base/units.ts';
 export const findWaves = ({ groups = {} }: Config, name: string): readonly (readonly string[])[] | undefined =>
   Object.hasOwn(groups, name) ? groups[name] : undefined;
 
-const GROUP_REQUEST_ID_PATTERN = /^promote-(.+)(-\d{8}-\d{4}-[0-9a-f]{4})$/;
+const GROUP_REQUEST_ID_PATTERN = /^(promote|failback)-(.+)(-\d{8}-\d{4}-[0-9a-f]{4})$/;
 
 /** Resolves a group's name, or the id of a group request, to the group's name. Returns undefined for anything else. */
 export function findGroupName(config: Config, nameOrId = ''): string | undefined {
-  const name = GROUP_REQUEST_ID_PATTERN.exec(nameOrId)?.[1] ?? nameOrId;
+  const name = GROUP_REQUEST_ID_PATTERN.exec(nameOrId)?.[2] ?? nameOrId;
   return findWaves(config, name) && name;
 }
 
 /** Returns a group's applications, each with its wave and an operation id derived from the id of the group request. */
 export function listGroupMembers(config: Config, nameOrId: string) {
-  const [, name = nameOrId, suffix = ''] = GROUP_REQUEST_ID_PATTERN.exec(nameOrId) ?? [];
+  const [, kind = 'promote', name = nameOrId, suffix = ''] = GROUP_REQUEST_ID_PATTERN.exec(nameOrId) ?? [];
   return (findWaves(config, name) ?? []).flatMap((wave, index) =>
-    wave.map((application) => ({ application, wave: index + 1, operation: `promote-${application}${suffix}` })),
+    wave.map((application) => ({ application, wave: index + 1, operation: `${kind}-${application}${suffix}` })),
   );
 }
 

@@ -11,8 +11,10 @@ import { getApprovalRule } from '../../core/engine/approvals/rule.ts';
 import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/approvals/solo-approval.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
 import { isGroupRound, needsGroupApproval } from '../../core/engine/groups/groups.ts';
+import { listAskedTogether } from '../../core/engine/groups/wave-stages.ts';
 import type { EventData } from '../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
+import { canFailbackWait } from '../../core/steps/diagnosis/waiting-failback.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
@@ -165,7 +167,7 @@ async function tryRecordPage(
  * Pages the approvers, once per stage. The event is normally written before sending, so a crash cannot cause a second
  * page. After a failed page it is written after sending, so that an undelivered page cannot allow a solo approval.
  */
-export async function pageIfDue(operation: Operation, deps: PagingDependencies, canWait = false): Promise<void> {
+export async function pageIfDue(operation: Operation, deps: PagingDependencies): Promise<void> {
   const topicArn = deps.config.paging?.topicArn;
   // Never page for the self-test, which has its own alarm and may post to another channel.
   if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
@@ -176,12 +178,15 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies, 
     deps.getNow_ms(),
     await findPostingProblem(operation, deps),
   );
-  const duePage = stagePage && canWait ? limitToOnePage(stagePage, operation) : stagePage;
-  if (duePage === undefined) return;
+  if (stagePage === undefined) return;
 
   // In a group, only the first member that awaits approval sends the page.
   const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(needsGroupApproval)?.id !== operation.id) return;
+
+  const canWait = (members?.filter(needsGroupApproval) ?? [operation]).every(canFailbackWait);
+  const duePage = canWait ? limitToOnePage(stagePage, operation) : stagePage;
+  if (duePage === undefined) return;
 
   const { pageFailedAt, lastPageStage = 0 } = getCurrentRound(operation) ?? {};
   const isAfterFailure = pageFailedAt !== undefined || haveAllPagesFailed(members ?? [operation]);
@@ -216,9 +221,11 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies, 
     await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.getNow_ms()).toISOString() });
 }
 
+/** Returns the members that share the operation's question, or undefined if the question is its own. */
 async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDependencies) {
   const { group } = operation.request;
-  return group && isGroupRound(operation, getCurrentRound(operation)) ? loadGroupOperations(ledger, group) : undefined;
+  if (group === undefined || !isGroupRound(operation, getCurrentRound(operation))) return undefined;
+  return listAskedTogether(operation, await loadGroupOperations(ledger, group));
 }
 
 /** One short attempt, so that SNS cannot delay an approved operation. */

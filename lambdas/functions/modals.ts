@@ -1,6 +1,6 @@
 import { findDetailsModal } from '../features/details/modals.ts';
 import { findFindingModal } from '../features/findings/modals.ts';
-import { findGroupModal } from '../features/groups/request.ts';
+import { findGroupModal } from '../features/groups/submit.ts';
 import { findReminderModal } from '../features/reminders/modals.ts';
 import type { FeatureModal } from '../slack/commands/modals.ts';
 

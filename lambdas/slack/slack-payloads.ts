@@ -1,4 +1,5 @@
 import { asObject, asString, type JsonObject } from '../../core/base/json.ts';
+import { WAVE_STAGES, type WaveStage } from '../../core/engine/groups/wave-stages.ts';
 import { isStepId, type StepId } from '../../core/engine/runner/steps.ts';
 import { canBeOperationId } from '../../core/slack/command-arguments.ts';
 import { isJsonBody } from '../../core/slack/events.ts';
@@ -68,6 +69,8 @@ export interface PayloadIds {
   readonly showsRecovery?: true;
   readonly recovered?: readonly number[];
   readonly step?: StepId;
+  /** In a wave's button or dialog: the stage that it answers. */
+  readonly stage?: WaveStage;
   /** In a finding's button: the finding's id (core/features/findings/). */
   readonly finding?: string;
   /** In a plan's dialog: the revision of the draft that the dialog shows. */
@@ -171,6 +174,8 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
   const kind = VOTE_KINDS.find((voteKind) => voteKind === data['kind']);
   const rawStep = asString(data['step']);
   const step = isStepId(rawStep) ? rawStep : undefined;
+  const stage = WAVE_STAGES.find((waveStage) => waveStage === data['stage']);
+  if (data['stage'] !== undefined && stage === undefined) return undefined;
   const rawNonce = asString(data['nonce']);
   const nonce = NONCE_PATTERN.test(rawNonce) ? rawNonce : undefined;
   const findingId = asString(data['finding']);
@@ -192,6 +197,7 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
     ...(data['showsRecovery'] === true ? { showsRecovery: true } : {}),
     ...(recovered === undefined ? {} : { recovered }),
     ...(step === undefined ? {} : { step }),
+    ...(stage === undefined ? {} : { stage }),
     ...(nonce === undefined ? {} : { nonce }),
     ...(findingId === '' ? {} : { finding: findingId }),
     ...(planRevision === undefined ? {} : { shown: Number(planRevision) }),

@@ -56,7 +56,7 @@ test('a plan approved before the upgrade is carried out, with one failover call'
   const { status, called, told } = await goOn('2026-11-20T03:03:30.300Z', observedDatabase());
   expect([status, called.length]).toEqual(['again', 1]);
   expect(told).toMatchObject([
-    { type: 'step-acting', v: 12, data: { act: { kind: 'move-writer', method: 'failover' } } },
+    { type: 'step-acting', v: 13, data: { act: { kind: 'move-writer', method: 'failover' } } },
     { type: 'step-accepted' },
   ]);
 });

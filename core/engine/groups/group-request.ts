@@ -6,11 +6,14 @@ export interface LeftOutMember {
   readonly why: string;
   /** True if the application had its own operation running. Later waves still wait for the application. */
   readonly isAwaited?: true;
-  /** True if the application already ran in the standby. Absent before ledger version 4. */
+  /** True if the application already ran in the move's target, which for a wave is home. Absent before ledger version 4. */
   readonly isInStandby?: true;
 }
 
-/** One request for many applications. Each of their operations records it in full, so a group needs no stream. */
+/**
+ * One request for many applications: the promote of a whole group, or the failback of one of its waves. Each of their
+ * operations records it in full, so a group needs no stream.
+ */
 export interface GroupRequest {
   /** Made like an operation's id, with the group's name in place of an application's. */
   readonly id: string;
@@ -18,3 +21,22 @@ export interface GroupRequest {
   readonly members: readonly { readonly application: string; readonly wave: number; readonly operation: string }[];
   readonly leftOut: readonly LeftOutMember[];
 }
+
+export type GroupMoveKind = 'promote' | 'failback';
+
+export const getGroupMoveKind = ({ id }: Pick<GroupRequest, 'id'>): GroupMoveKind =>
+  id.startsWith('failback-') ? 'failback' : 'promote';
+
+export const isWaveRequest = (group: Pick<GroupRequest, 'id'> | undefined): boolean =>
+  group !== undefined && getGroupMoveKind(group) === 'failback';
+
+/** Returns what people type after `approve` or `watch`. In those commands, a group's name means its promote. */
+export const getCommandTarget = (group: GroupRequest): string => (isWaveRequest(group) ? group.id : group.name);
+
+/** Returns what the request moves: `the group store`, or `wave 1 of the group store`. */
+export const formatGroupSubject = (group: GroupRequest): string =>
+  `${isWaveRequest(group) ? `wave ${group.members[0]?.wave} of ` : ''}the group ${group.name}`;
+
+/** Returns the request's title, such as `REAL promote of the group store`. */
+export const formatGroupTitle = (group: GroupRequest): string =>
+  `REAL ${getGroupMoveKind(group)} of ${formatGroupSubject(group)}`;

@@ -3,6 +3,8 @@ import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import { findLastEntranceCheck, isRescueMove } from '../entrances.ts';
 import type { ApprovalRound } from '../folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../operation.ts';
+import { isWaveRequest } from './group-request.ts';
+import { findWaveStage } from './wave-stages.ts';
 
 /** Returns the applications that must serve users before this operation moves its own. */
 export function listEarlierWaveApplications({ id, request: { group } }: Operation): readonly string[] {
@@ -37,12 +39,15 @@ export const needsOwnDecision = (plan: Plan): boolean =>
   plan.database.method === 'detach' && getMoveRules(plan).changesEndpoint;
 
 /**
- * Returns whether one vote answers this round for the whole group. That holds for the first round, a renewal, and a
- * repeat of either. A changed plan, or a plan that `needsOwnDecision`, is approved for each application separately.
+ * Returns whether one vote answers this round for the whole group. In a promote, that holds for the first round, a
+ * renewal, and a repeat of either. A changed plan, or a plan that `needsOwnDecision`, is approved for each application
+ * separately. In a wave, it holds for the two stages.
  */
 export function isGroupRound(operation: Operation, round: ApprovalRound | undefined): boolean {
   if (operation.request.group === undefined || round === undefined) return false;
   if (needsOwnDecision(round.plan)) return false;
+  if (isWaveRequest(operation.request.group)) return findWaveStage(operation, round) !== undefined;
+
   const previousRound = operation.rounds.find((other) => other.round === round.round - 1);
   return round.askedBy === 'step:read-approval'
     ? isGroupRound(operation, previousRound)

@@ -422,7 +422,7 @@ export type EventType = keyof EventData;
  * translates older ones. A reader refuses an event that is newer than itself, because a state without it would be wrong
  * (docs/internals/decisions/approvals.md, "Permanent choices").
  */
-export const EVENT_VERSION = 12;
+export const EVENT_VERSION = 13;
 
 export type LedgerEvent = {
   [T in EventType]: {

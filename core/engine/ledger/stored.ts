@@ -6,7 +6,7 @@ import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 /** Parses a stored event and upgrades it to the current format. Throws if the text is not JSON. */
 export function parseStoredEvent(body: string): LedgerEvent {
   const event = JSON.parse(body) as StoredEvent;
-  // Versions 4 to 12 only add events and optional fields to version 3.
+  // Versions 4 to 13 only add events and optional fields to version 3.
   return event.v < 3 ? upgradeFromVersion2(event) : (event as unknown as LedgerEvent);
 }
 

@@ -90,7 +90,7 @@ function listGroupsToPromote(
 function getRowKey(entry: BoardEntry, promotedGroup: string | undefined): string {
   const { action, application, caution, note, operation, state, target, taskDue_ms, users } = entry;
   if (state === 'drill-due') return JSON.stringify([state, action]);
-  if (operation?.group !== undefined) return JSON.stringify(['operation of', operation.group]);
+  if (operation?.group !== undefined) return JSON.stringify([operation.kind, operation.group]);
   // A take-out names a region, which the picker does not ask for.
   if (operation !== undefined || action === 'take-out') return application;
   return JSON.stringify([state, users, target, note, caution, taskDue_ms === undefined, action, promotedGroup]);

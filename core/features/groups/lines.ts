@@ -3,6 +3,7 @@ import { mayDeleteDatabase } from '../../base/mode.ts';
 import { known } from '../../base/observed.ts';
 import { formatCount } from '../../base/units.ts';
 import { getMoveRules, isWriterMove, leavesOldWriter } from '../../data/kinds.ts';
+import { getRebuild } from '../../data/rebuild.ts';
 import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/approvals/drafts.ts';
 import { withPendingPlan } from '../../engine/approvals/rounds.ts';
@@ -10,33 +11,54 @@ import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { hasFurtherEntrances } from '../../engine/entrances.ts';
 import { formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { formatExpectedDowntime, quoteFirstSentence } from '../../engine/format/text.ts';
-import type { GroupRequest } from '../../engine/groups/group-request.ts';
+import { capitalize, formatExpectedDowntime, quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
+import { type GroupRequest, isWaveRequest } from '../../engine/groups/group-request.ts';
 import { needsOwnDecision } from '../../engine/groups/groups.ts';
+import { needsOwnFailback } from '../../engine/groups/wave-stages.ts';
 import { findHomeRecovery } from '../../engine/home-recovery.ts';
 import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { ROLLBACK_ADVICE } from '../../plan/placement/rollback-advice.ts';
+import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import { formatDecisionWarnings } from '../../slack/messages/decision.ts';
 import { listCurrentRollbackAdvice } from '../../slack/messages/partial-outage.ts';
 import { formatPlainSummary } from '../../slack/messages/root.ts';
+import { getApprovalStage } from '../../slack/messages/stage.ts';
+import { canFailbackWait } from '../../steps/diagnosis/waiting-failback.ts';
+import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
+import { areUsersAffected } from '../../steps/preflight/wave-wait.ts';
 
 /** The data for one application's line in a group's message or dialog. */
 export type MemberPlan = Pick<PlanChoice, 'plan' | 'facts'> & {
   readonly warnings: readonly string[];
   /** `database.mayDelete` is false. */
   readonly isDeletedByPeople?: boolean;
+  /** True for a failback's first stage, which loses nothing. The approval of its move shows the loss. */
+  readonly isPreparation?: boolean;
 };
 
 export function toMemberPlan(operation: Operation, config: Config): MemberPlan {
   const pending = withPendingPlan(operation);
   const app = getApprovedApp(pending);
+  const stage = getApprovalStage(pending);
+  const doubts = stage?.isLast ? listHomeReadinessDoubts(pending, app) : [];
+  const doubtLines = doubts.map((doubt) => `:warning: ${withFullStop(quoteText(capitalize(doubt), 240))}`);
   return {
     plan: pending.plan,
     facts: pending.facts,
-    warnings: formatDecisionWarnings(pending, config, 0),
+    warnings: [...doubtLines, ...formatDecisionWarnings(pending, config, 0)],
+    isPreparation: stage?.isLast === false,
     isDeletedByPeople: app !== undefined && !mayDeleteDatabase(app),
   };
+}
+
+/** Returns the line that names the stage of a wave's members. It calls home ready only if that holds for all of them. */
+export function listStageLines(members: readonly Operation[]): readonly string[] {
+  const pending = members.map(withPendingPlan);
+  const doubted = pending.find((member) => listHomeReadinessDoubts(member, getApprovedApp(member)).length > 0);
+  const shown = doubted ?? pending.find((member) => !canFailbackWait(member)) ?? pending[0];
+  const stage = shown && getApprovalStage(shown);
+  return stage === undefined ? [] : [doubted && stage.isLast ? stage.shortLine : stage.line];
 }
 
 export const hasMemberRecovered = (member: Operation): boolean =>
@@ -61,12 +83,22 @@ export function listRollbackLines(members: readonly Operation[]): readonly strin
   return names.length === 0 ? [] : [`${formatList(names, 3)}: ${ROLLBACK_ADVICE}`];
 }
 
+export const formatOwnMoveAdvice = ({ application, kind }: Plan): string =>
+  `Decide on it by itself: \`/dr ${kind} ${application}\`.`;
+
+function findOwnFailbackReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'facts'>): string | undefined {
+  if (getRebuild(plan) !== undefined) return `Its database in ${plan.to} must be created again.`;
+  if (needsOwnFailback(plan)) return 'Its move may lose data.';
+  return areUsersAffected(facts.users) ? 'Not all of its users are served.' : undefined;
+}
+
 /** Returns why a plan must be approved separately from its group, or undefined if the group's approval can cover it. */
 export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'facts'>): string | undefined {
-  const advice = `Decide on it by itself: \`/dr promote ${plan.application}\`.`;
+  const advice = formatOwnMoveAdvice(plan);
   if (isAwaitingRecheck({ plan, facts })) return `Its checks of ${plan.from} did not finish. ${advice}`;
   if (facts.stay !== undefined)
     return `Muster proposes not to move it. ${quoteFirstSentence(facts.stay, 70)}. ${advice}`;
+  if (plan.kind === 'failback') return findOwnFailbackReason({ plan, facts })?.concat(` ${advice}`);
   return needsOwnDecision(plan) ? `Its database in ${plan.from} stays writable after this move. ${advice}` : undefined;
 }
 
@@ -104,6 +136,9 @@ export function formatGroupSummary(
     ...(warnedCount === 0 ? [] : [`${warnedCount} with warnings`]),
     ...(leftOut.length === 0 ? [] : [`*${leftOut.length} left out*`]),
   ];
+  const countLine = `${countTexts.join(', ')}.`;
+  if (worst.isPreparation) return [countLine];
+
   // Include the unmeasured stores of every application, because each may lose more than the worst measured store.
   const storeLosses = plans.flatMap(({ facts }) =>
     (facts.data ?? []).filter(
@@ -111,11 +146,11 @@ export function formatGroupSummary(
     ),
   );
   const worstLossText = formatLossShort(worst.plan, { expectedLoss_s: worst.facts.expectedLoss_s, data: storeLosses });
-  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLossText}.`, ...listStaleDatabaseWarnings(plans)];
+  return [countLine, `*Worst loss:* ${worstLossText}.`, ...listStaleDatabaseWarnings(plans)];
 }
 
 function listStaleDatabaseWarnings(plans: readonly MemberPlan[]): readonly string[] {
-  const stale = plans.filter(({ plan }) => getMoveRules(plan).oldDatabaseAfterMove === 'stale');
+  const stale = plans.filter(({ plan }) => isMoveFromHome(plan) && getMoveRules(plan).oldDatabaseAfterMove === 'stale');
   if (stale.length === 0) return [];
   const wayBack = formatWayBack(stale);
   return [stale.some(({ plan }) => leavesOldWriter(plan)) ? `*You risk two writers.* ${wayBack}` : wayBack];
@@ -130,15 +165,20 @@ function formatWayBack(stale: readonly MemberPlan[]): string {
 }
 
 /** Returns a line for each application, the worst loss first, and then for each that is left out. */
-export function formatMemberLines({ members, leftOut }: GroupRequest, plans: readonly MemberPlan[]): readonly string[] {
+export function formatMemberLines(group: GroupRequest, plans: readonly MemberPlan[]): readonly string[] {
+  const { members, leftOut } = group;
   const lastWave = Math.max(...members.map(({ wave }) => wave));
-  const lines = sortByWorstLoss(plans).map(({ plan, facts, warnings }) => {
-    const wave = members.find(({ application }) => application === plan.application)?.wave;
+  const lines = sortByWorstLoss(plans).map(({ plan, facts, isPreparation, warnings }) => {
+    const wave = isWaveRequest(group)
+      ? undefined
+      : members.find(({ application }) => application === plan.application)?.wave;
     const method = isWriterMove(plan)
       ? (getMoveRules(plan).methodTitle?.toLowerCase() ?? plan.database.method)
       : 'no database';
-    const moveText = `${lastWave > 1 ? `wave ${wave}, ` : ''}from ${plan.from}, ${method}`;
-    const lossAndDowntime = `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${wave === 1 ? '' : ' once its wave begins'}`;
+    const moveText = `${wave !== undefined && lastWave > 1 ? `wave ${wave}, ` : ''}from ${plan.from}, ${method}`;
+    const lossAndDowntime = isPreparation
+      ? `downtime later ${formatExpectedDowntime(facts)}`
+      : `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${(wave ?? 1) === 1 ? '' : ' once its wave begins'}`;
     return [`• *${plan.application}* (${moveText}): ${lossAndDowntime}.`, ...warnings].join(' ');
   });
   const leftOutLines = leftOut.map(({ application, wave, why, isAwaited, isInStandby }) => {

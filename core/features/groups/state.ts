@@ -6,12 +6,14 @@ import { formatList } from '../../engine/format/block-kit.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups/groups.ts';
 import { findPartnerWait } from '../../engine/groups/partner-wait.ts';
+import { findWaveStage } from '../../engine/groups/wave-stages.ts';
 import type { OperationOutcome } from '../../engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { findPendingAbort } from '../../engine/runner/stall.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listNextActions, type NextAction } from '../../slack/messages/next-action.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
+import { findReadyAt } from '../../steps/preflight/wave-wait.ts';
 import { listFailedPages } from '../../steps/verify/failed-pages.ts';
 
 /** Returns the members that people are asked to approve now. */
@@ -24,6 +26,15 @@ export const listMembersAwaitingApproval = (
     (member) =>
       isGroupRound(member, getCurrentRound(member)) && findOpenApproval(getPhase(member, config, now)) !== undefined,
   );
+
+/**
+ * Returns the members whose question the group's message shows. If a wave is asked about both of its stages, that is
+ * the move.
+ */
+export function listMembersOfShownQuestion(asking: readonly Operation[]): readonly Operation[] {
+  const askingToMove = asking.filter((member) => findWaveStage(member) === 'move');
+  return askingToMove.length > 0 ? askingToMove : asking;
+}
 
 export const listMembersPausedForWave = (members: readonly Operation[], config: Config): readonly Operation[] =>
   members.filter((member) => {
@@ -65,12 +76,15 @@ export function formatMemberState(member: Operation, config: Config, now: string
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return phase.outcome.toUpperCase();
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
   if (listFailedPages(member).length > 0) return 'Moved, but a smoke test FAILED';
-  if (hasTargetServedUsers(member) && hasReachedGoal(member, 'verify')) return 'Moved and verified';
+  const isServed = hasTargetServedUsers(member) || member.steps.get('verify')?.outcome === 'done';
+  if (isServed && hasReachedGoal(member, 'verify')) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';
   const [nextAction] = listNextActions(member);
   if (nextAction !== undefined) return STATE_TEXT_BY_NEXT_ACTION[nextAction.kind];
   const wait = findPartnerWait(member);
   if (wait !== undefined) return `Waiting for ${wait.partner}, which shares a database`;
+  if (findWaveStage(member) === 'prepare')
+    return findReadyAt(member) === undefined ? `Preparing ${member.plan.to}` : 'Waiting for the rest of the wave';
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 

@@ -3,7 +3,9 @@ import type { Identity } from '../../base/people.ts';
 import { formatCount } from '../../base/units.ts';
 import * as kit from '../../engine/format/block-kit.ts';
 import { capitalize, formatPlanTitle, formatSlackTime } from '../../engine/format/text.ts';
+import { formatGroupTitle } from '../../engine/groups/group-request.ts';
 import { isGroupRound } from '../../engine/groups/groups.ts';
+import { findWaveStage } from '../../engine/groups/wave-stages.ts';
 import { formatArmedMoveAnnouncement } from '../../slack/messages/armed.ts';
 import { renderPauseButtons, renderVoteButtons } from '../../slack/messages/root-buttons.ts';
 import { formatPersonName, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';
@@ -11,7 +13,7 @@ import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
 import type { ApplicationOverview } from './overview.ts';
 
 /**
- * Returns the blocks of each question that waits for this person. A group has one question for all its members. The
+ * Returns the blocks of each question that waits for this person. A group has one for all members at a stage. The
  * buttons are the same as in the operation's message, so a click counts only after its confirmation dialog. Pure.
  */
 export function listQuestions(
@@ -35,15 +37,16 @@ export function listQuestions(
     }
     const { group, reason, requester } = operation.request;
     const askingGroup = isGroupRound(operation, phase.round) ? group : undefined;
+    const stage = findWaveStage(operation);
     const announcement = formatArmedMoveAnnouncement(operation);
     const lines = [
       announcement
         ? `:warning: *${announcement},* unless an approver declines.`
-        : `*${askingGroup ? `REAL promote of the group ${askingGroup.name}` : title}* needs ${formatCount(phase.missingCount, 'approval')} by ${formatSlackTime(phase.round.deadline)}.`,
+        : `*${askingGroup ? formatGroupTitle(askingGroup) : title}* needs ${formatCount(phase.missingCount, 'approval')}${stage === undefined ? '' : ` to ${stage}`} by ${formatSlackTime(phase.round.deadline)}.`,
       `${formatPersonName(config, requester)}: ${kit.quoteText(reason ?? '', 120).replace(/\.$/, '') || 'no reason given'}.${askingGroup ? '' : link}`,
     ];
     const buttons = kit.actions(renderVoteButtons(operation, askingGroup?.id));
-    blocksById.set(askingGroup?.id ?? operation.id, [kit.section(lines.join('\n')), ...buttons]);
+    blocksById.set(`${askingGroup?.id ?? operation.id}/${stage}`, [kit.section(lines.join('\n')), ...buttons]);
   }
   return [...blocksById.values()];
 }

@@ -1,10 +1,11 @@
 import { groupBy } from '../../base/group-by.ts';
 import { withPendingPlan } from '../../engine/approvals/rounds.ts';
 import { getOperationKindTitle } from '../../engine/format/text.ts';
+import { formatGroupSubject, getCommandTarget } from '../../engine/groups/group-request.ts';
 import { isAwaitingWave } from '../../engine/groups/groups.ts';
 import { formatSoloOrArmedWarning } from '../../slack/messages/root-top.ts';
 import { getPhase } from '../../slack/messages/state.ts';
-import { type GroupView, getGroupStatus } from '../groups/group-message.ts';
+import { getGroupStatus } from '../groups/group-message.ts';
 import {
   findGroupOutcome,
   formatMemberState,
@@ -12,6 +13,7 @@ import {
   listMembersAwaitingApproval,
   listMembersPausedForWave,
 } from '../groups/state.ts';
+import type { GroupView } from '../groups/view.ts';
 import { formatApprovalChoices, listDecisions } from './decisions.ts';
 import { describeEnd, listNotices } from './operation-screen.ts';
 import type { ScreenDecision, ScreenEnd, Verdict, WatchScreen } from './screen.ts';
@@ -21,7 +23,7 @@ export function buildGroupScreen(view: GroupView): WatchScreen {
   const { group, members, config, now } = view;
   const status = getGroupStatus(view);
   const kindTitle = members[0] === undefined ? 'Move' : getOperationKindTitle(members[0].plan);
-  const verdict = { label: status.headline, text: `${kindTitle} of the group ${group.name}.` };
+  const verdict = { label: status.headline, text: `${kindTitle} of ${formatGroupSubject(group)}.` };
   const soloWarnings = [...new Set(members.flatMap((member) => formatSoloOrArmedWarning(member, config)))];
   if (findGroupOutcome(members) !== undefined) {
     const end = describeGroupEnd(view, verdict, status.lines.slice(0, 1));
@@ -63,7 +65,7 @@ function describeGroupDecision(
   const rounds = listMembersAwaitingApproval(members, config, now).map((member) => member.rounds.length);
   if (rounds.length > 0) {
     const round = Math.max(...rounds);
-    const choices = [...lines.slice(0, 1), ...formatApprovalChoices(group.name)];
+    const choices = [...lines.slice(0, 1), ...formatApprovalChoices(getCommandTarget(group))];
     // The summary has the worst loss, and `approve` shows that of each application.
     const isMemberLine = (line: string): boolean =>
       members.some(({ application }) => line.startsWith(`• ${application}:`));

@@ -6,7 +6,7 @@ import { getLastDecisionTime, secondsSince } from '../../engine/runner/waiting.t
 import type { Placement } from '../../plan/placement/placement.ts';
 import { areUsersServed } from '../../plan/placement/user-state.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
-import { isMove } from '../../plan/plan.ts';
+import { isMoveFromHome } from '../../plan/plan.ts';
 
 /** If earlier waves make no progress for this long, the step pauses and asks people whether to keep waiting. */
 const MAX_WAVE_WAIT_MINUTES = 10;
@@ -29,7 +29,7 @@ export const listUnverifiedApplications = (
   );
 
 const isVerifyAhead = ({ ended, plan, steps }: Operation): boolean =>
-  isMove(plan) && ended === undefined && steps.get('verify')?.status !== 'done';
+  isMoveFromHome(plan) && ended === undefined && steps.get('verify')?.status !== 'done';
 
 /** Returns whether all users can write in this region, which also has the writer. */
 export function isServedOnlyFrom(placement: Placement, region: string): boolean {

@@ -1,23 +1,24 @@
-import { listGroupMembers } from '../../../core/config/groups.ts';
 import { isSameRequest } from '../../../core/engine/approvals/same-request.ts';
+import { type GroupRequest, getGroupMoveKind } from '../../../core/engine/groups/group-request.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { GroupDraft } from '../../../core/features/groups/group-modals.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { acquireLockOrFindHolder } from '../../operations/operation-lock.ts';
 
-/** Returns the newest operations of a group's applications that are real promotes, and not part of this request. */
-export async function loadOtherPromotes(
-  { config, ledger }: Dependencies,
-  groupId: string,
+/** Returns the newest operations of a request's applications that are real moves of its kind, but not part of it. */
+export async function loadOtherRequests(
+  { ledger }: Dependencies,
+  group: Pick<GroupRequest, 'id' | 'members'>,
 ): Promise<readonly Operation[]> {
-  const entries = listGroupMembers(config, groupId);
+  const { members } = group;
   const operations = await loadNewestOperations(
     ledger,
-    entries.map(({ application }) => application),
+    members.map(({ application }) => application),
   );
   return operations.filter(
-    (one) => isSameRequest(one, 'promote', false) && !entries.some(({ operation }) => operation === one.id),
+    (one) =>
+      isSameRequest(one, getGroupMoveKind(group), false) && members.every(({ operation }) => operation !== one.id),
   );
 }
 
@@ -34,24 +35,29 @@ export async function claimGroupOrFindRival(
   for (const member of members) {
     const holder = await acquireLockOrFindHolder(deps, member.application, member.id, member.request.requester, member);
     if (holder === undefined) return undefined;
-    if (await isDraftedWithGroup(deps, holder, group.name)) return holder;
+    if (await isDraftedWithGroup(deps, holder, group)) return holder;
   }
   return undefined;
 }
 
 /**
- * Returns whether an operation belongs to a request for this group. An operation takes its lock before it records its
- * group. In that gap, it counts as a member if every application of the group has a draft with the same id suffix.
+ * Returns whether an operation belongs to a request of the same kind for this group. An operation takes its lock before
+ * it records its group. In that gap, it counts as a member if each application that this request has planned also has
+ * a draft with that operation's id suffix.
  */
 async function isDraftedWithGroup(
-  { config, ledger }: Dependencies,
+  { ledger }: Dependencies,
   { application, id, request }: Operation,
-  groupName: string,
+  group: GroupRequest,
 ): Promise<boolean> {
-  if (request.requestedAt !== undefined) return request.group?.name === groupName;
-  const prefix = `promote-${application}`;
+  const kind = getGroupMoveKind(group);
+  const prefix = `${kind}-${application}`;
   if (!id.startsWith(prefix)) return false;
-  const siblings = listGroupMembers(config, `promote-${groupName}${id.slice(prefix.length)}`);
-  const streams = await ledger.readAll(siblings.map(({ operation }) => ledger.op(operation)));
+  if (request.requestedAt !== undefined) return request.group?.name === group.name;
+
+  const siblingIds = [...group.members, ...group.leftOut].map(
+    (member) => `${kind}-${member.application}${id.slice(prefix.length)}`,
+  );
+  const streams = await ledger.readAll(siblingIds.map((siblingId) => ledger.op(siblingId)));
   return streams.every((records) => records.length > 0);
 }

@@ -4,10 +4,14 @@ import type { GroupRequest } from '../../../core/engine/groups/group-request.ts'
 import { type LedgerEvent, toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/runner/waiting.ts';
-import { formatActionHint } from '../../../core/features/groups/end-lines.ts';
 import { getGroupStatus, MAX_GROUP_MENTIONS, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatMemberLines, formatMemberSummaryLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
 import { listGroupNotices, listTeamNotices } from '../../../core/features/groups/notices.ts';
+import {
+  formatGroupNotification,
+  isQuestionIncomplete,
+  QUESTION_BATCH_WINDOW_S,
+} from '../../../core/features/groups/notification.ts';
 import { buildRefusedVotesNotice } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBackEvent, formatStopByPeopleNote } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
@@ -26,11 +30,6 @@ import type { MessageRef, SlackResult } from '../../slack/slack.ts';
 import { runAllToEnd } from './concurrency.ts';
 import { askInThread, type GroupQuestion, updateGroupQuestions } from './questions.ts';
 
-/**
- * How long the group's first post waits for all of its applications to request approval. Slack notifies no one of a
- * later edit.
- */
-const QUESTION_BATCH_WINDOW_S = 15;
 /** One click writes a vote for each member, usually within this time. Waiting lets one reply cover all of them. */
 const VOTE_BATCH_WINDOW_MS = 1_000;
 
@@ -48,15 +47,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const view = { group, members, config, now: new Date(deps.getNow_ms()).toISOString() };
 
   const previousRoot = findGroupMessage(firstSnapshot.viewEvents);
-  const maxRequestAge_s = Math.max(
-    ...members.map(({ request }) => secondsSince(request.requestedAt, deps.getNow_ms())),
-  );
-  if (
-    !previousRoot &&
-    maxRequestAge_s < QUESTION_BATCH_WINDOW_S &&
-    members.some(({ rounds, ended }) => !ended && !rounds.length)
-  )
-    return;
+  if (isQuestionIncomplete(members, previousRoot !== undefined, deps.getNow_ms())) return;
 
   const status = getGroupStatus(view);
   const message = renderGroupMessage(view, status);
@@ -68,7 +59,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     deps,
     firstSnapshot.operation.id,
     firstSnapshot.viewEvents,
-    status.notificationKeys,
+    status.openKeys ?? status.notificationKeys,
     hasChanged ? message.blocks : undefined,
   );
 
@@ -119,7 +110,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
   const mentions = formatMentionPrefix(status.peopleToNotify, MAX_GROUP_MENTIONS);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
-    const text = `${mentions}*${status.headline}: group ${group.name}.* ${[status.lines[0], ...(status.deadlines ?? [])].join(' ')}${formatActionHint(status.lines)} <${formatMessageUrl(root)}|Open its message>.`;
+    const text = `${mentions}${formatGroupNotification(group, status)} <${formatMessageUrl(root)}|Open its message>.`;
     if (!isNewlyPostedInChannel && status.buttons.length > 0)
       question = await askInThread(deps, root, message.blocks, text, `${dedupeKey}/0`);
     if (!isNewlyPostedInChannel && question === undefined) await replyInThread([text], dedupeKey, true);
@@ -143,7 +134,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   await notifyOnce(homeBackMember && status.notificationKeys.includes('end') ? ['home'] : [], async (dedupeKey) => {
     const haveFailback = await Promise.all(members.map(({ application }) => isFailbackOpenOrDone(ledger, application)));
     if (haveFailback.includes(true)) return;
-    const text = `${mentions}*${homeBackMember?.plan.from} is back.*${formatStopByPeopleNote(members)} The applications of ${group.name} stay in ${homeBackMember?.plan.to} until you move each home: \`/dr failback ${group.name}\` lists them in a safe order.`;
+    const text = `${mentions}*${homeBackMember?.plan.from} is back.*${formatStopByPeopleNote(members)} The applications of ${group.name} stay in ${homeBackMember?.plan.to} until you move them home: \`/dr failback ${group.name}\` lists them in a safe order.`;
     await replyInThread([text], dedupeKey, true);
   });
 

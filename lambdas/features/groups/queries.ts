@@ -1,13 +1,19 @@
 import { formatModeLine } from '../../../core/base/mode.ts';
-import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
+import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err } from '../../../core/base/result.ts';
-import { countMovableMembers, findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
+import { countMovableMembers, findGroupName, findWaves, listGroupMembers } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
-import type { LeftOutMember } from '../../../core/engine/groups/group-request.ts';
+import {
+  formatGroupSubject,
+  getGroupMoveKind,
+  isWaveRequest,
+  type LeftOutMember,
+} from '../../../core/engine/groups/group-request.ts';
 import { listLeftByPlan } from '../../../core/engine/left-behind.ts';
-import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
+import { formatGroupText } from '../../../core/features/groups/group-message.ts';
 import * as lines from '../../../core/features/groups/lines.ts';
 import { findGroupOutcome } from '../../../core/features/groups/state.ts';
+import type { GroupView } from '../../../core/features/groups/view.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
 import { buildGroupScreen } from '../../../core/features/terminal/group-screen.ts';
@@ -24,8 +30,8 @@ import { observeStaggered } from './concurrency.ts';
 import { keepSharedDatabasesTogether } from './shared-databases.ts';
 
 /**
- * Loads a group request by its id or by the group's name. A name selects the newest running request, or else the newest
- * request.
+ * Loads a group request by its id or by the group's name. A name selects the running promote, or the newest one if no
+ * request runs. It never selects a wave, so that a script which approves a group's promote cannot approve its failback.
  */
 export async function loadGroupView(
   { config, ledger }: QueryContext,
@@ -38,8 +44,24 @@ export async function loadGroupView(
   const groupOperations = operations
     .flatMap((operation) => (operation !== undefined && operation.request.group?.name === name ? [operation] : []))
     .toSorted((a, b) => Date.parse(b.request.draftedAt) - Date.parse(a.request.draftedAt));
-  const group = (groupOperations.find(({ ended }) => ended === undefined) ?? groupOperations[0])?.request.group;
+  const running = groupOperations.filter(({ ended }) => ended === undefined);
+  const group = (running.length > 0 ? running : groupOperations)
+    .map(({ request }) => request.group)
+    .find((request) => name !== nameOrId || !isWaveRequest(request));
   return group && { group, members: await loadGroupOperations(ledger, group), config, now: new Date().toISOString() };
+}
+
+/** Refuses a name or an id that selects no request. If a wave of the group is failing back, the refusal gives its id. */
+export async function refuseUnknownRequest({ config, ledger }: QueryContext, nameOrId: string): Promise<Refusal> {
+  const refusal = refuse('nothing-running', { application: nameOrId });
+  const names = findWaves(config, nameOrId)?.flat() ?? [];
+  const wave = (await loadNewestOperations(ledger, names))
+    .map(({ ended, request }) => (ended === undefined ? request.group : undefined))
+    .find((group) => group?.name === nameOrId && isWaveRequest(group));
+  if (wave === undefined) return refusal;
+
+  const sentence = `No promote of ${nameOrId} is running, but the failback of ${formatGroupSubject(wave)} is.`;
+  return { ...refusal, sentence, next: `Repeat the command with its id, \`${wave.id}\`, in place of ${nameOrId}.` };
 }
 
 /** Returns what `/dr promote GROUP` would show now. The data has the whole plan of each application. */
@@ -74,7 +96,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
   const proposals = results.flatMap(({ choices }) => (choices.ok ? choices.value[0] : []));
   const members = results.filter(({ why }) => why === undefined);
   const group = await keepSharedDatabasesTogether(
-    context.ledger,
+    context,
     { id: '', name, members, leftOut: leftOutMembers },
     proposals,
   );
@@ -109,7 +131,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
 export const queryGroupProgress: Query<'watch'> = async function* (context, { operation, newestOfApp = '' }) {
   const view = await loadGroupView(context, operation ?? newestOfApp);
   if (view === undefined) {
-    const refusal = refuse('nothing-running', { application: operation ?? newestOfApp });
+    const refusal = await refuseUnknownRequest(context, operation ?? newestOfApp);
     yield { data: { refused: refusal.code }, text: escapeEntities(formatRefusal(refusal)) };
     return;
   }
@@ -119,7 +141,15 @@ export const queryGroupProgress: Query<'watch'> = async function* (context, { op
   const phase = outcome !== null ? 'ended' : needsPeople ? 'asking' : 'running';
   const groupText = formatGroupText(view);
   const data: WatchCommandData = {
-    operation: { id: group.id, application: group.name, kind: 'promote', phase, says: groupText, needsPeople, outcome },
+    operation: {
+      id: group.id,
+      application: group.name,
+      kind: getGroupMoveKind(group),
+      phase,
+      says: groupText,
+      needsPeople,
+      outcome,
+    },
     lines: outcome === null ? [] : lines.formatMemberSummaryLines(members, config, now),
     upTo: '0/0',
   };

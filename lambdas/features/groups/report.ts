@@ -1,5 +1,6 @@
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
+import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
 import { findDowntimeRange, formatGroupReport } from '../../../core/features/groups/report-message.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
@@ -27,11 +28,15 @@ export const queryGroupReport: Query<'report'> = async function* ({ config, ledg
     return;
   }
 
-  const members = entries.map(({ application, wave }) => ({
-    application,
-    wave,
-    operation: operations.find((member) => member.application === application),
-  }));
+  // A wave's id covers only that wave.
+  const ownWave = isWaveRequest({ id: nameOrId }) ? operations[0]?.request.group?.members[0]?.wave : undefined;
+  const members = entries
+    .filter(({ wave }) => wave === (ownWave ?? wave))
+    .map(({ application, wave }) => ({
+      application,
+      wave,
+      operation: operations.find((member) => member.application === application),
+    }));
   const applications = members.map(({ application, wave, operation: member }) => ({
     application,
     wave,

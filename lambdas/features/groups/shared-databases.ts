@@ -1,45 +1,67 @@
+import { isAwayFromHome } from '../../../core/engine/groups/earlier-waves.ts';
 import type { GroupRequest } from '../../../core/engine/groups/group-request.ts';
 import { findIntendedRegion } from '../../../core/engine/intent.ts';
 import { findApprovedRound } from '../../../core/engine/operation.ts';
 import {
   findHeldMembers,
+  formatHeldReason,
   listNeededPartners,
   type MemberChoice,
 } from '../../../core/features/groups/shared-databases.ts';
-import { isMove } from '../../../core/plan/plan.ts';
+import { isMove, isMoveFromHome, type Plan } from '../../../core/plan/plan.ts';
 import { tryCall } from '../../base/errors.ts';
-import type { Ledger } from '../../engine/ledger.ts';
+import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 
-/** Returns the region to which an approved move takes the application, or has taken it. Undefined if none is known. */
-async function readDestination(ledger: Ledger, application: string): Promise<string | undefined> {
-  const result = await tryCall(loadOperationsBackTo(ledger, application));
-  const operations = result.ok ? result.value.operations : [];
+type Records = Pick<Dependencies, 'config' | 'ledger'>;
+
+/**
+ * Returns whether a member can move although this partner is not requested with it. For a promote, an approved move of
+ * the partner is enough. A wave's partner must be home already, because its own failback may take hours.
+ */
+async function isPartnerAhead({ config, ledger }: Records, partner: string, plan: Plan): Promise<boolean> {
+  const result = await tryCall(loadOperationsBackTo(ledger, partner));
+  if (!result.ok) return false;
+
+  const { operations } = result.value;
+  const app = config.applications[partner];
+  if (!isMoveFromHome(plan)) return app === undefined || !isAwayFromHome(app, operations, undefined);
+
   const running = operations.find((one) => one.ended === undefined && isMove(one.plan) && findApprovedRound(one));
-  return running?.plan.to ?? findIntendedRegion(operations);
+  return (running?.plan.to ?? findIntendedRegion(operations)) === plan.to;
 }
 
 /** Leaves out each member whose planned move would separate a database from its user. */
 export async function keepSharedDatabasesTogether(
-  ledger: Ledger,
+  records: Records,
   group: GroupRequest,
   choices: readonly MemberChoice[],
 ): Promise<GroupRequest> {
   const { members, leftOut } = group;
   const toNames = (entries: readonly { readonly application: string }[]) => entries.map((one) => one.application);
   const moving = choices.filter(({ plan }) => toNames(members).includes(plan.application));
+  const plan = moving[0]?.plan;
+  if (plan === undefined) return group;
+
+  const needs = moving.map((choice) => ({
+    application: choice.plan.application,
+    partners: listNeededPartners(records.config, choice),
+  }));
   const arriving = toNames([...members, ...leftOut.filter(({ isInStandby }) => isInStandby)]);
-  const others = [...new Set(moving.flatMap(listNeededPartners))].filter((name) => !arriving.includes(name));
-  const destinations = await Promise.all(others.map((name) => readDestination(ledger, name)));
-  const staying = others.filter((_, index) => destinations[index] !== moving[0]?.plan.to);
-  const reasons = findHeldMembers(moving, staying, toNames([...members, ...leftOut]));
+  const others = [...new Set(needs.flatMap(({ partners }) => partners))].filter((name) => !arriving.includes(name));
+  const areAhead = await Promise.all(others.map((name) => isPartnerAhead(records, name, plan)));
+  const holders = findHeldMembers(
+    needs,
+    others.filter((_, index) => !areAhead[index]),
+  );
+
   const held = members.flatMap(({ application, wave }) => {
-    const why = reasons.get(application);
-    return why === undefined ? [] : { application, wave, why };
+    const partner = holders.get(application);
+    return partner === undefined ? [] : { application, wave, why: formatHeldReason(group, application, partner) };
   });
   return {
     ...group,
-    members: members.filter(({ application }) => !reasons.has(application)),
+    members: members.filter(({ application }) => !holders.has(application)),
     leftOut: [...leftOut, ...held],
   };
 }

@@ -6,7 +6,9 @@ import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts'
 import { createVotingContext } from '../../../core/engine/approvals/quorum.ts';
 import { evaluateVote, type VoteEvaluation } from '../../../core/engine/approvals/votes.ts';
 import { formatList } from '../../../core/engine/format/block-kit.ts';
+import { getCommandTarget } from '../../../core/engine/groups/group-request.ts';
 import { getMemberIndex, isGroupRound, needsGroupApproval } from '../../../core/engine/groups/groups.ts';
+import { findWaveStage, WAVE_STAGES, type WaveStage } from '../../../core/engine/groups/wave-stages.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
 import { listMembersPausedForWave } from '../../../core/features/groups/state.ts';
@@ -21,7 +23,7 @@ import type { IncomingVote } from '../../slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../slack/approve/vote.ts';
 import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../../slack/context.ts';
 import { runAllToEnd } from './concurrency.ts';
-import { loadGroupView } from './queries.ts';
+import { loadGroupView, refuseUnknownRequest } from './queries.ts';
 
 /** One member's approval round or paused step that a group vote applies to. */
 interface Question {
@@ -51,21 +53,29 @@ function computeVoteBinding(members: readonly Operation[], roundNumbers: readonl
 
 const getVotedStep = (choice: string) => (isStepChoice(choice) ? ('preflight' as const) : undefined);
 
-/** Returns the confirmation of Approve, Retry or Skip for all members on which this person's vote would count. */
+/** A wave's button answers only the stage that it showed. A typed command names none. */
+const isAtStage = (member: Operation, stage: WaveStage | undefined): boolean =>
+  stage === undefined || findWaveStage(member) === stage;
+
+/**
+ * Returns the confirmation of Approve, Retry or Skip for all members on which this person's vote would count. Of a
+ * wave's members, it shows those at one stage: the button's, or else the earliest.
+ */
 export const loadGroupVoteModal: LoadConfirmation = async (context, press, formatNote) => {
   const choice = press.actionId;
   if (!needsConfirmationModal(choice)) return renderRefusalModal(refuse('button-unknown'));
   const groupNameOrId = press.ids?.operation ?? '';
   const view = await loadGroupView(context, groupNameOrId);
-  if (view === undefined) return renderRefusalModal(refuse('nothing-running', { application: groupNameOrId }));
+  if (view === undefined) return renderRefusalModal(await refuseUnknownRequest(context, groupNameOrId));
 
   const { members, config, now } = view;
+  const membersAtStage = members.filter((member) => isAtStage(member, press.ids?.stage));
   const waitingMembers = isStepChoice(choice)
     ? listMembersPausedForWave(members, config)
-    : members.filter(needsGroupApproval);
+    : membersAtStage.filter(needsGroupApproval);
   const listRoundNumbers = (included: readonly Operation[]): readonly number[] =>
     members.map((member) => (included.includes(member) ? member.rounds.length : 0));
-  const candidates = isStepChoice(choice) ? waitingMembers : members;
+  const candidates = isStepChoice(choice) ? waitingMembers : membersAtStage;
   const verdicts = computeVoteBinding(members, listRoundNumbers(candidates), choice).shownQuestions.map((question) => {
     const vote = { ...question, slackUser: press.user, choice, step: getVotedStep(choice), reason: undefined };
     return { member: question.member, ...evaluateVote(createVotingContext(config, question.member), vote, now) };
@@ -76,7 +86,9 @@ export const loadGroupVoteModal: LoadConfirmation = async (context, press, forma
     const waitingVerdicts = verdicts.filter(({ member }) => waitingMembers.includes(member));
     // Prefer a refusal about the voter's own application, which is more useful than one about another team's.
     const verdict = waitingVerdicts.find((one) => !isOfOtherTeam(one)) ?? waitingVerdicts[0] ?? verdicts[0];
-    return renderRefusalModal(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
+    return renderRefusalModal(
+      verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(members, view.group.name),
+    );
   }
 
   const voterRefusal =
@@ -84,17 +96,27 @@ export const loadGroupVoteModal: LoadConfirmation = async (context, press, forma
   if (voterRefusal !== undefined) return renderRefusalModal(voterRefusal);
 
   // The vote covers exactly the members that the dialog shows.
-  const shownMembers = acceptedVerdicts.map(({ member }) => member);
+  const stage = WAVE_STAGES.find((one) => acceptedVerdicts.some(({ member }) => findWaveStage(member) === one));
+  const shownMembers = acceptedVerdicts.flatMap(({ member }) => (isAtStage(member, stage) ? member : []));
   const roundNumbers = listRoundNumbers(shownMembers);
   const { hash, nonce } = computeVoteBinding(members, roundNumbers, choice);
-  const membersOfOtherTeams = verdicts.filter(isOfOtherTeam).map(({ member }) => member);
+  const membersOfOtherTeams = verdicts.flatMap((one) =>
+    isOfOtherTeam(one) && isAtStage(one.member, stage) ? one.member : [],
+  );
   const binding = { hash, nonce, rounds: roundNumbers };
   return renderGroupConfirmation({ ...view, members: shownMembers }, choice, binding, membersOfOtherTeams, formatNote);
 };
 
 const isOfOtherTeam = (verdict: VoteEvaluation): boolean => !verdict.accepted && verdict.refusal.code === 'other-team';
 
-const refuseNoQuestion = (group: string): Refusal => refuse('group-asks-nothing', { group });
+/** Returns the name or the id by which `/dr watch` shows these members. */
+function getWatchTarget(members: readonly Operation[], groupName: string): string {
+  const group = (members.find(({ ended }) => ended === undefined) ?? members[0])?.request.group;
+  return group?.name === groupName ? getCommandTarget(group) : groupName;
+}
+
+const refuseNoQuestion = (members: readonly Operation[], group: string): Refusal =>
+  refuse('group-asks-nothing', { group, target: getWatchTarget(members, group) });
 
 interface MemberResult {
   readonly application: string;
@@ -170,7 +192,12 @@ export async function recordGroupVote(
   const refusals = results.flatMap(({ refusal }) => (refusal && refusal.code !== 'past-no-return' ? [refusal] : []));
   if (countedNames.length === 0) {
     return err(
-      refusals[0] ?? refuse('group-past-no-return', { group: groupName, applications: pastNoReturnNames.join(', ') }),
+      refusals[0] ??
+        refuse('group-past-no-return', {
+          group: groupName,
+          target: getWatchTarget(members, groupName),
+          applications: pastNoReturnNames.join(', '),
+        }),
     );
   }
 
@@ -224,19 +251,21 @@ async function selectQuestions(
   const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
   const members =
     choice === 'abort' && groupNameOrId === groupName
-      ? await loadNewestPromotes(context, groupName)
+      ? await loadMovesToAbort(context, groupName)
       : (await loadGroupView(context, groupNameOrId))?.members;
-  if (!members?.some(({ request }) => request.requestedAt))
-    return err(refuse('nothing-running', { application: groupName }));
+  if (!members?.some(({ request }) => request.requestedAt)) return err(await refuseUnknownRequest(context, groupName));
 
   if (!needsConfirmationModal(choice)) {
     const runningMembers = members.filter(
       ({ request, ended }) => request.requestedAt !== undefined && ended === undefined,
     );
-    const askingMembers = choice === 'abort' ? runningMembers : runningMembers.filter(needsGroupApproval);
+    const askingMembers =
+      choice === 'abort'
+        ? runningMembers
+        : runningMembers.filter((member) => needsGroupApproval(member) && isAtStage(member, vote.stage));
     if (runningMembers.length === 0) return err(refuse('nothing-running', { application: groupName }));
     return askingMembers.length === 0
-      ? err(refuseNoQuestion(groupName))
+      ? err(refuseNoQuestion(members, groupName))
       : ok({ members, questions: askingMembers.map(toQuestion) });
   }
 
@@ -255,7 +284,7 @@ async function selectQuestions(
   const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, vote)).find(Boolean);
   if (inputRefusal !== undefined) return err(inputRefusal);
 
-  if (groupQuestions.length === 0) return err(refuseNoQuestion(groupName));
+  if (groupQuestions.length === 0) return err(refuseNoQuestion(members, groupName));
   // If all questions are closed, vote on the first one anyway, so that its refusal tells the voter why.
   const questions = openQuestions.length > 0 ? openQuestions : groupQuestions.slice(0, 1);
   return ok({
@@ -266,11 +295,10 @@ async function selectQuestions(
   });
 }
 
-/** An abort by the group's name also stops a promote that was requested for one of its applications alone. */
-async function loadNewestPromotes(
-  { config, ledger }: RequestContext,
-  groupName: string,
-): Promise<readonly Operation[]> {
+/** An abort by the group's name stops its waves' failbacks, and any promote of one of its applications. */
+async function loadMovesToAbort({ config, ledger }: RequestContext, groupName: string): Promise<readonly Operation[]> {
   const names = listGroupMembers(config, groupName).map(({ application }) => application);
-  return (await loadNewestOperations(ledger, names)).filter(({ plan }) => isMoveFromHome(plan));
+  return (await loadNewestOperations(ledger, names)).filter(
+    ({ plan, request }) => isMoveFromHome(plan) || request.group?.name === groupName,
+  );
 }

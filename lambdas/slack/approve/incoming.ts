@@ -1,4 +1,5 @@
 import type { VoteRequest } from '../../../core/engine/approvals/votes.ts';
+import type { WaveStage } from '../../../core/engine/groups/wave-stages.ts';
 import type { VoteChoice } from '../../../core/engine/ledger/ledger.ts';
 import { CONFIRMATION_FIELDS } from '../../../core/plan/approval.ts';
 import { CONFIRM_MODAL, isVoteModal, needsConfirmationModal } from '../../../core/slack/inbound.ts';
@@ -14,6 +15,8 @@ export interface IncomingVote extends VoteRequest {
   /** In a vote on a group: the round of each member that the confirmation showed, and the hash of their plans. */
   readonly rounds?: readonly number[] | undefined;
   readonly groupHash?: string | undefined;
+  /** In a vote on a wave: the stage that its button showed. */
+  readonly stage?: WaveStage;
   /** Whether the confirmation showed home's recovery. For a group: the indexes of the members for which it did. */
   readonly sawRecovery?: boolean;
   readonly recovered?: readonly number[];
@@ -25,7 +28,7 @@ export function parseVote(payload: ActionPayload | SubmissionPayload): IncomingV
     case 'action': {
       const choice = parseOneClickChoice(payload.actionId);
       if (choice === undefined || payload.ids === undefined) return undefined;
-      const { operation, round, step } = payload.ids;
+      const { operation, round, stage, step } = payload.ids;
       return {
         operation,
         slackUser: payload.user,
@@ -36,6 +39,7 @@ export function parseVote(payload: ActionPayload | SubmissionPayload): IncomingV
         reason: undefined,
         typedConfirmation: undefined,
         click: payload.clickDedupeKey,
+        ...(stage && { stage }),
       };
     }
     case 'submission':
@@ -61,6 +65,7 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
     reason: choice === 'retry' || (choice === 'approve' && reason === '') ? undefined : reason,
     typedConfirmation: CONFIRMATION_FIELDS.map((field) => values[field]).find((input) => input !== undefined),
     click: payload.viewId,
+    ...(ids.stage && { stage: ids.stage }),
     ...(ids.rounds && { rounds: ids.rounds }),
     ...(ids.showsRecovery && { sawRecovery: true }),
     ...(ids.recovered && { recovered: ids.recovered }),

@@ -2,6 +2,7 @@ import { findIdentity } from '../../../core/base/people.ts';
 import { getApprovalTarget, isAboutToAsk } from '../../../core/engine/approvals/same-request.ts';
 import type { ModalView } from '../../../core/engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../../core/engine/format/link.ts';
+import { findWaveStage } from '../../../core/engine/groups/wave-stages.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import {
@@ -103,7 +104,8 @@ async function loadView(context: RequestContext, join: Join): Promise<ModalView>
   // another person's plan.
   if (!canApprove || context.terminal !== undefined)
     return renderRequestStateModal(operation, await loadStateText(context, join));
-  const ids = { operation: getApprovalTarget(operation), round: operation.rounds.length };
+  const stage = findWaveStage(operation);
+  const ids = { operation: getApprovalTarget(operation), round: operation.rounds.length, ...(stage && { stage }) };
   const load = ids.operation === operation.id ? loadConfirmationModal : join.loadGroupConfirmation;
   const joiner = { personId, chosenMethod: join.findOtherMethod?.(operation) };
   return load(context, { actionId: 'approve', ids, user: join.user }, (shown, config, now) =>

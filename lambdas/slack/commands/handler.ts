@@ -10,6 +10,8 @@ export interface CommandRequest {
   readonly payload: CommandPayload;
   /** The request as it arrived, for passing it on. */
   readonly inbound: InboundRequest;
+  /** The action id of the button that stands for the command. Undefined if the command was typed. */
+  readonly buttonId?: string | undefined;
   /** The id of the dialog that the receiver opened. Undefined if the command has none, or Slack did not open it. */
   readonly viewId: string | undefined;
   /** Undefined if the command's role is `anyone`, or if it is a vote, which `approve` judges. */

@@ -1,0 +1,52 @@
+import type { Config } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { mayMove } from '../../base/mode.ts';
+import { listDirectPartners } from '../../engine/groups/partners.ts';
+import { areUsersAffected } from '../../steps/preflight/wave-wait.ts';
+import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
+import type { FailbackEntry } from './failback-list.ts';
+import { findHeldMembers } from './shared-databases.ts';
+
+/** The applications of a wave that can fail back with one request, as far as the ledger shows. Their plans decide. */
+export interface WaveOffer {
+  readonly wave: number;
+  readonly home: string;
+  readonly applications: readonly string[];
+}
+
+/** A request names one target region. Returns the largest set of members with the same home. */
+export const pickLargestHome = <Member>(members: readonly Member[], getHome: (member: Member) => string): Member[] =>
+  [...groupBy(members, getHome).values()].toSorted((a, b) => b.length - a.length)[0] ?? [];
+
+const canJoinWave = ({ app, followUps, locks, users }: ApplicationOverview): boolean =>
+  mayMove(app) &&
+  locks.length === 0 &&
+  !areUsersAffected(users) &&
+  followUps.every((followUp) => followUp.kind !== 'standby' || followUp.reprotectCommand === undefined);
+
+/** Returns the offer for the first wave that is not home, or undefined if fewer than two of its members can go. Pure. */
+export function findWaveOffer(
+  config: Config,
+  entries: readonly FailbackEntry[],
+  overviews: readonly (ApplicationOverview | UnreadOverview)[],
+): WaveOffer | undefined {
+  const notHome = entries.filter(({ state }) => state !== 'home');
+  const wave = notHome[0]?.wave;
+  const awayNames = notHome.flatMap((entry) =>
+    entry.wave === wave && entry.state === 'away' && entry.move === 'failback' ? entry.application : [],
+  );
+  const able = overviews.flatMap((overview) =>
+    'app' in overview && awayNames.includes(overview.application) && canJoinWave(overview) ? overview : [],
+  );
+
+  const sameHome = pickLargestHome(able, ({ app }) => app.home);
+  const names = sameHome.map(({ application }) => application);
+  const held = findHeldMembers(
+    names.map((application) => ({ application, partners: listDirectPartners(config, application, undefined) })),
+    notHome.map(({ application }) => application).filter((name) => !names.includes(name)),
+  );
+
+  const applications = names.filter((name) => !held.has(name));
+  const home = sameHome[0]?.app.home;
+  return wave === undefined || home === undefined || applications.length < 2 ? undefined : { wave, home, applications };
+}
