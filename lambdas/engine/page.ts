@@ -14,7 +14,6 @@ import { isGroupRound, needsGroupApproval } from '../../core/engine/groups/group
 import { listAskedTogether } from '../../core/engine/groups/wave-stages.ts';
 import type { EventData } from '../../core/engine/ledger/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
-import { canFailbackWait } from '../../core/steps/diagnosis/waiting-failback.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
@@ -167,7 +166,11 @@ async function tryRecordPage(
  * Pages the approvers, once per stage. The event is normally written before sending, so a crash cannot cause a second
  * page. After a failed page it is written after sending, so that an undelivered page cannot allow a solo approval.
  */
-export async function pageIfDue(operation: Operation, deps: PagingDependencies): Promise<void> {
+export async function pageIfDue(
+  operation: Operation,
+  deps: PagingDependencies,
+  canWait: (operation: Operation) => boolean = () => false,
+): Promise<void> {
   const topicArn = deps.config.paging?.topicArn;
   // Never page for the self-test, which has its own alarm and may post to another channel.
   if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
@@ -184,8 +187,8 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(needsGroupApproval)?.id !== operation.id) return;
 
-  const canWait = (members?.filter(needsGroupApproval) ?? [operation]).every(canFailbackWait);
-  const duePage = canWait ? limitToOnePage(stagePage, operation) : stagePage;
+  const canAllWait = (members?.filter(needsGroupApproval) ?? [operation]).every(canWait);
+  const duePage = canAllWait ? limitToOnePage(stagePage, operation) : stagePage;
   if (duePage === undefined) return;
 
   const { pageFailedAt, lastPageStage = 0 } = getCurrentRound(operation) ?? {};

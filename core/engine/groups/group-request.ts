@@ -24,11 +24,12 @@ export interface GroupRequest {
 
 export type GroupMoveKind = 'promote' | 'failback';
 
-export const getGroupMoveKind = ({ id }: Pick<GroupRequest, 'id'>): GroupMoveKind =>
-  id.startsWith('failback-') ? 'failback' : 'promote';
-
+/** Returns whether the request is the failback of a wave. Its id begins with its kind, as an operation's does. */
 export const isWaveRequest = (group: Pick<GroupRequest, 'id'> | undefined): boolean =>
-  group !== undefined && getGroupMoveKind(group) === 'failback';
+  group?.id.startsWith('failback-') === true;
+
+export const getGroupMoveKind = (group: Pick<GroupRequest, 'id'>): GroupMoveKind =>
+  isWaveRequest(group) ? 'failback' : 'promote';
 
 /** Returns what people type after `approve` or `watch`. In those commands, a group's name means its promote. */
 export const getCommandTarget = (group: GroupRequest): string => (isWaveRequest(group) ? group.id : group.name);

@@ -98,7 +98,7 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
   if (isAwaitingRecheck({ plan, facts })) return `Its checks of ${plan.from} did not finish. ${advice}`;
   if (facts.stay !== undefined)
     return `Muster proposes not to move it. ${quoteFirstSentence(facts.stay, 70)}. ${advice}`;
-  if (plan.kind === 'failback') return findOwnFailbackReason({ plan, facts })?.concat(` ${advice}`);
+  if (!isMoveFromHome(plan)) return findOwnFailbackReason({ plan, facts })?.concat(` ${advice}`);
   return needsOwnDecision(plan) ? `Its database in ${plan.from} stays writable after this move. ${advice}` : undefined;
 }
 

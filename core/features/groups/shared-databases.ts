@@ -2,6 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { type GroupRequest, getGroupMoveKind, isWaveRequest } from '../../engine/groups/group-request.ts';
 import { listDirectPartners } from '../../engine/groups/partners.ts';
 import type { PlanChoice } from '../../engine/ledger/ledger.ts';
+import { isMoveFromHome } from '../../plan/plan.ts';
 
 export type MemberChoice = Pick<PlanChoice, 'plan' | 'facts'>;
 
@@ -15,7 +16,7 @@ export interface MemberPartners {
 export function listNeededPartners(config: Config, { plan, facts }: MemberChoice): readonly string[] {
   if (plan.forced) return [];
   const seen = (facts.leftBehind ?? []).flatMap(({ part, name }) => (part === 'application' ? name : []));
-  return plan.kind === 'failback' ? [...listDirectPartners(config, plan.application, undefined), ...seen] : seen;
+  return isMoveFromHome(plan) ? seen : [...listDirectPartners(config, plan.application, undefined), ...seen];
 }
 
 /**

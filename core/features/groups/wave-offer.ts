@@ -2,17 +2,11 @@ import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { mayMove } from '../../base/mode.ts';
 import { listDirectPartners } from '../../engine/groups/partners.ts';
+import { pickByMove } from '../../plan/assessment/next-move.ts';
 import { areUsersAffected } from '../../steps/preflight/wave-wait.ts';
 import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
-import type { FailbackEntry } from './failback-list.ts';
+import type { FailbackEntry, WaveOffer } from './failback-list.ts';
 import { findHeldMembers } from './shared-databases.ts';
-
-/** The applications of a wave that can fail back with one request, as far as the ledger shows. Their plans decide. */
-export interface WaveOffer {
-  readonly wave: number;
-  readonly home: string;
-  readonly applications: readonly string[];
-}
 
 /** A request names one target region. Returns the largest set of members with the same home. */
 export const pickLargestHome = <Member>(members: readonly Member[], getHome: (member: Member) => string): Member[] =>
@@ -33,7 +27,9 @@ export function findWaveOffer(
   const notHome = entries.filter(({ state }) => state !== 'home');
   const wave = notHome[0]?.wave;
   const awayNames = notHome.flatMap((entry) =>
-    entry.wave === wave && entry.state === 'away' && entry.move === 'failback' ? entry.application : [],
+    entry.wave === wave && entry.state === 'away' && pickByMove(entry.move, { failback: true })
+      ? entry.application
+      : [],
   );
   const able = overviews.flatMap((overview) =>
     'app' in overview && awayNames.includes(overview.application) && canJoinWave(overview) ? overview : [],

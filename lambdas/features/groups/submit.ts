@@ -2,7 +2,7 @@ import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { isOvertakenBy } from '../../../core/engine/approvals/same-request.ts';
-import { type GroupMoveKind, getGroupMoveKind } from '../../../core/engine/groups/group-request.ts';
+import { type GroupMoveKind, getGroupMoveKind, isWaveRequest } from '../../../core/engine/groups/group-request.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { OPEN_WAVE_ACTION } from '../../../core/features/groups/failback-list.ts';
 import { OVERRIDE_FIELD, renderGroupModal } from '../../../core/features/groups/group-modals.ts';
@@ -105,7 +105,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   const separateRequests = otherRequests.filter(
     (one) => one.request.group === undefined && isAwaitingApprovalOf(one, person.value.id, config, now),
   );
-  const mayOffer = kind === 'promote' && context.terminal === undefined;
+  const mayOffer = !isWaveRequest(draft.value.group) && context.terminal === undefined;
   return mayOffer && separateRequests.length > 0 ? join(separateRequests) : null;
 };
 

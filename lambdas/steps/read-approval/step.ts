@@ -3,6 +3,7 @@ import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
 import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../engine/page.ts';
 import { addFailedPages } from '../../engine/pages.ts';
@@ -22,7 +23,7 @@ export async function readApproval(input: StepInput, deps: PagingDependencies): 
   const initialOperation = await requireOperation(deps, input.operation);
   const operation = await recordRoundIfDecided(deps, initialOperation);
   const status = await decideOrAskAgain(operation, deps);
-  if (status === 'again') await pageIfDue(operation, deps);
+  if (status === 'again') await pageIfDue(operation, deps, canFailbackWait);
   if (status === 'done') await pageSoloApproval(operation, deps);
   if (status === 'done' || status === 'stop') await resolvePagerIncident(operation, deps);
   return { status, wait_s: 1 };

@@ -5,6 +5,7 @@ import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { wakeExecution } from '../../aws/executions.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { type PagingDependencies, pageIfDue } from '../../engine/page.ts';
@@ -66,7 +67,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
       evaluateQuorum(createVotingContext(config, operation), round, now).state !== 'pending';
     if (isDecided || operation.ended !== undefined) await wakeExecution(environment, token);
     else {
-      await pageIfDue(operation, deps);
+      await pageIfDue(operation, deps, canFailbackWait);
       if (operation.request.requester === MUSTER_IDENTITY) await pollVetoWindow(deps, operation.id, startedAt_ms);
     }
   }
