@@ -133,7 +133,16 @@ describe('the subject of an outage', () => {
       { name: LONG, group: 'store' },
       `${LONG} are not served (group store): ${HOME} is lost`,
     ],
-    ['cuts no region', { name: LONGEST, group: 'back-office' }, `${LONGEST} are not served (group back-office)`],
+    [
+      'gives up the group for the region',
+      { name: LONGEST, group: 'back-office' },
+      `${LONGEST} are not served: ${HOME} does not answer`,
+    ],
+    [
+      'keeps a long group if no region is lost',
+      { name: LONGEST, group: 'back-office', placement: buildPlacement({ home: 'failing' }) },
+      `${LONGEST} are not served (group back-office)`,
+    ],
     [
       'names no idle standby',
       { placement: buildPlacement({ home: 'failing', standby: 'lost' }) },
