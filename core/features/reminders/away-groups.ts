@@ -3,6 +3,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { mayMove } from '../../base/mode.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
 import { formatRequestCommand } from '../../plan/requests.ts';
+import type { ReminderState } from './fold.ts';
 import type { ApplicationReminders, OpenIssue, Stay } from './round.ts';
 
 const MAX_NAMES = 12;
@@ -23,6 +24,18 @@ export function mergeAwayGroups<State extends ApplicationReminders>(
   states: readonly State[],
   today: Day,
 ): readonly State[] {
+  const waitingStates = states.map((state) => ({
+    ...state,
+    openIssues: state.openIssues.map((issue) => delayUntilTakeover(config, state.application, issue, states)),
+  }));
+  return mergeLargestGroups(config, waitingStates, today);
+}
+
+function mergeLargestGroups<State extends ApplicationReminders>(
+  config: Config,
+  states: readonly State[],
+  today: Day,
+): readonly State[] {
   const [largest] = Object.entries(config.groups ?? {})
     .map(([group, waves]) => ({ group, names: waves.flat(), away: listAwayMembers(config, waves.flat(), states) }))
     // An application can be in several groups. Prefer the one that brings most home, and then the smallest.
@@ -30,13 +43,14 @@ export function mergeAwayGroups<State extends ApplicationReminders>(
   const [carrier, ...others] = largest?.away ?? [];
   if (largest === undefined || carrier === undefined || others.length === 0) return states;
 
-  const { group, names, away } = largest;
-  const earlierNames = names.slice(0, names.indexOf(carrier.application));
-  const earlierStates = states.filter(({ application }) => earlierNames.includes(application));
+  const { group, away } = largest;
+  const [firstDay] = carrier.issue.reminderDays;
+  // A member that leaves later brings the next reminder forward.
+  const laterDays = others.map(({ stay }) => addDays(stay.since, 1)).filter((day) => day > firstDay);
   const groupIssue: OpenIssue = {
     id: carrier.issue.id,
     group,
-    reminderDays: listReminderDays(carrier, others, earlierStates),
+    reminderDays: [firstDay, ...laterDays.sort()],
     text: formatAwayGroup(group, away, today),
   };
 
@@ -47,7 +61,7 @@ export function mergeAwayGroups<State extends ApplicationReminders>(
       return others.some((other) => other.issue === issue) ? [] : issue;
     }),
   }));
-  return mergeAwayGroups(config, merged, today);
+  return mergeLargestGroups(config, merged, today);
 }
 
 /** Leaves out the members that Muster may not move, because their own reminder says how to move them by hand. */
@@ -64,23 +78,34 @@ const listAwayMembers = (
     );
 
 /**
- * Returns the day after each member's move. A carrier that takes over waits until the day after the earlier members'
- * failbacks, and for their snooze. Otherwise people who bring a group home would get a reminder after each wave.
+ * Delays a member's failback reminder until the day after the moves of the members before it, and until their snooze
+ * ends. Otherwise people who bring a group home would get a reminder after each wave.
  */
-function listReminderDays(
-  carrier: AwayMember,
-  others: readonly AwayMember[],
-  earlierStates: readonly ApplicationReminders[],
-): OpenIssue['reminderDays'] {
-  const takeoverDays = earlierStates.flatMap(({ lastMoveDay, reminders: { postponement, sentReminders } }) => {
-    const isStaySnoozed =
-      postponement?.kind === 'snoozed' &&
-      sentReminders.findLast(({ seq }) => seq < postponement.seq)?.topicIds.some((id) => id.startsWith('away:'));
-    return [...(lastMoveDay ? [addDays(lastMoveDay, 1)] : []), ...(isStaySnoozed ? [postponement.remindOn] : [])];
-  });
-  const firstDay = takeoverDays.reduce((a, b) => (a > b ? a : b), carrier.issue.reminderDays[0]);
-  const laterDays = others.map(({ issue }) => issue.reminderDays[0]).filter((day) => day > firstDay);
-  return [firstDay, ...laterDays.sort()];
+function delayUntilTakeover(
+  { groups = {} }: Config,
+  name: string,
+  issue: OpenIssue,
+  states: readonly ApplicationReminders[],
+): OpenIssue {
+  const { stay, reminderDays } = issue;
+  if (stay === undefined) return issue;
+
+  const earlierNames = Object.values(groups)
+    .map((waves) => waves.flat())
+    .flatMap((names) => names.slice(0, Math.max(names.indexOf(name), 0)));
+  const takeoverDays = states
+    .filter(({ application }) => earlierNames.includes(application))
+    .flatMap(({ lastMoveDay, reminders }) => [lastMoveDay && addDays(lastMoveDay, 1), findSnoozeEnd(reminders, stay)])
+    .filter((day) => day !== undefined);
+  return { ...issue, reminderDays: [takeoverDays.reduce((a, b) => (a > b ? a : b), reminderDays[0])] };
+}
+
+/** Returns the end of the snooze of a failback reminder, unless that reminder is older than the stay. */
+function findSnoozeEnd({ postponement, sentReminders }: ReminderState, { since }: Stay): Day | undefined {
+  if (postponement?.kind !== 'snoozed') return undefined;
+  const snoozed = sentReminders.findLast(({ seq }) => seq < postponement.seq);
+  const isAboutStay = snoozed?.topicIds.some((id) => id.startsWith('away:')) && snoozed.sentOn >= since;
+  return isAboutStay ? postponement.remindOn : undefined;
 }
 
 function formatAwayGroup(group: string, members: readonly AwayMember[], today: Day): string {

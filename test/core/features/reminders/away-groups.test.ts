@@ -118,6 +118,26 @@ test('the next member takes over on the day after the carrier’s failback, or a
   expect(listCommands(build(remind('rehearsal:first', '2026-12-22')), '2026-12-17')).toEqual(takeover);
 });
 
+test('the last member that is away waits for the earlier failback and the group’s snooze too', () => {
+  const build = (snoozedUntil?: string) => [
+    buildHome('orders', { lastMoveDay: '2026-12-16', reminders: remind('away:orders', snoozedUntil) }),
+    buildAway('blog'),
+  ];
+  const own = ['blog: /dr failback blog'];
+  expect(listCommands(build(), '2026-12-16')).toEqual([]);
+  expect(listCommands(build(), '2026-12-17')).toEqual(own);
+  expect(listCommands(build('2026-12-22'), '2026-12-21')).toEqual([]);
+  expect(listCommands(build('2026-12-22'), '2026-12-22')).toEqual(own);
+});
+
+test('the snooze of an earlier stay does not delay the reminder of a new one', () => {
+  const states = [
+    buildHome('orders', { lastMoveDay: '2026-12-16', reminders: remind('away:orders', '2026-12-22') }),
+    ...['shop', 'blog'].map((name) => buildAway(name, { day: '2026-12-17' })),
+  ];
+  expect(listCommands(states, '2026-12-18')).toEqual(['shop: /dr failback store']);
+});
+
 test('the last member that is away, and one that Muster may not move, keep their own reminders', () => {
   expect(listCommands([buildHome('orders'), buildAway('blog')])).toEqual(['blog: /dr failback blog']);
   const config = buildConfig(STORE, { orders: { mode: 'observe' } });
