@@ -48,12 +48,14 @@ export function pickSuccessor(
   turn: RotaTurn | undefined,
   allTurns: readonly TurnWithStatus[],
 ): string | undefined {
-  const currentHolders = turn?.person == null ? [] : [turn.person];
-  return (
-    pickNextPerson(rota, allTurns, [...currentHolders, ...(turn?.passedOnBy ?? [])]) ??
-    pickNextPerson(rota, allTurns, currentHolders)
-  );
+  const others = rota.filter((person) => person !== turn?.person);
+  const formerHolders = turn?.passedOnBy ?? [];
+  return pickNextPerson(others, allTurns, formerHolders) ?? findEarliestHolder(others, formerHolders);
 }
+
+/** Once everyone has had a turn, it returns to the person who had it longest ago. `formerHolders` are oldest first. */
+const findEarliestHolder = (people: readonly string[], formerHolders: readonly string[]): string | undefined =>
+  people.toSorted((a, b) => formerHolders.lastIndexOf(a) - formerHolders.lastIndexOf(b))[0];
 
 /**
  * Returns whether the person whose turn it is has left two reminders unanswered, from the drill's due date on. A
@@ -95,10 +97,7 @@ export function resolveTurn(
   }
 
   const excludedPeople = [...(turn?.passedOnBy ?? []), ...passedOver.map(({ person }) => person)];
-  // Once everyone has had this turn, it returns to the person who had it longest ago.
-  const [earliestHolder] = activePeople.toSorted(
-    (a, b) => excludedPeople.lastIndexOf(a) - excludedPeople.lastIndexOf(b),
-  );
+  const earliestHolder = findEarliestHolder(activePeople, excludedPeople);
   for (;;) {
     const person = pickNextPerson(rota, allTurns, excludedPeople) ?? earliestHolder;
     if (person === undefined) return { person: null, passedOver };

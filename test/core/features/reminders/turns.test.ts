@@ -36,8 +36,13 @@ describe('the next turn to run a drill', () => {
   test('a handed-off drill goes preferably to someone who has not already handed it off', () => {
     const now = turn('chen', '3', true, ['bo', 'ana']);
     expect(pickSuccessor(ROTA, turn('bo', '2', true, ['ana']), [])).toBe('chen');
-    expect(pickSuccessor(ROTA, now, [now])).toBe('ana');
+    expect(pickSuccessor(ROTA, now, [now])).toBe('bo');
     expect(pickSuccessor(['chen'], now, [now])).toBeUndefined();
+  });
+
+  test('once everyone has had the turn, it does not go back to the person who has just left it unanswered', () => {
+    const now = turn('bo', '5', true, ['ana', 'bo', 'chen', 'ana']);
+    expect(pickSuccessor(ROTA, now, [now])).toBe('chen');
   });
 });
 
