@@ -116,4 +116,6 @@ export interface ReminderIds {
   readonly reminder: string;
   /** The id of the last drill that had passed when the reminder was sent. Null if there was none. */
   readonly after: string | null;
+  /** The group whose reminder the application carries. It changes only the wording. */
+  readonly group?: string | undefined;
 }

@@ -217,7 +217,12 @@ function parseReminderIds(json: string): ReminderIds | undefined {
   const application = asString(data?.['reminder']);
   const drillId = data?.['after'] ?? null;
   if (!canBeOperationId(application) || !(drillId === null || canBeOperationId(asString(drillId)))) return undefined;
-  return { reminder: application, after: drillId === null ? null : asString(drillId) };
+  const group = asString(data?.['group']);
+  return {
+    reminder: application,
+    after: drillId === null ? null : asString(drillId),
+    ...(canBeOperationId(group) && { group }),
+  };
 }
 
 /**

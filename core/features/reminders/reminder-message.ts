@@ -119,8 +119,9 @@ export function formatMention({ people }: Config, person: string): string {
   return account === undefined ? quoteText(person, 80) : `<@${account}>`;
 }
 
-function renderButtons({ application, rehearsal, isRehearsalDue }: ReminderContent): readonly Button[] {
-  const ids: ReminderIds = { reminder: application, after: rehearsal.lastPassedDrillId };
+function renderButtons(entry: ReminderContent): readonly Button[] {
+  const { application, rehearsal, isRehearsalDue } = entry;
+  const ids: ReminderIds = { reminder: application, after: rehearsal.lastPassedDrillId, group: findGroup(entry) };
   const renderButton = (action: ReminderAction, label: string, style?: 'primary'): Button => ({
     type: 'button',
     action_id: `modal:reminder-${action}`,

@@ -20,11 +20,15 @@ export interface ReminderModalState {
 const formatName = ({ people }: Config, personId: string): string => quoteText(people[personId]?.name ?? personId, 80);
 
 function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, today }: ReminderModalState): string {
-  const dueText = `The drill of *${ids.reminder}* ${rehearsal.dueOn < today ? 'was' : 'is'} due ${formatDay(rehearsal.dueOn, today)}.`;
-  if (postponement === undefined || postponement.remindOn <= today) return dueText;
-  const verb = postponement.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
+  const subjectText =
+    ids.group === undefined
+      ? `The drill of *${ids.reminder}* ${rehearsal.dueOn < today ? 'was' : 'is'} due ${formatDay(rehearsal.dueOn, today)}.`
+      : `This reminder is about the group *${ids.group}*.`;
+  if (postponement === undefined || postponement.remindOn <= today) return subjectText;
+  const drillText = ids.group === undefined ? 'it' : `the drill of *${ids.reminder}*`;
+  const verb = postponement.kind === 'planned' ? `planned ${drillText} for` : 'snoozed its reminders until';
   const reasonText = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
-  return `${dueText} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.remindOn, today)}${reasonText}. What you choose here replaces that.`;
+  return `${subjectText} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.remindOn, today)}${reasonText}. What you choose here replaces that.`;
 }
 
 /**

@@ -169,14 +169,15 @@ function formatChoice(
   { name }: Identity,
   event: NewEvent,
 ): string {
-  const application = `*${ids.reminder}*`;
+  const [subject, task] =
+    ids.group === undefined ? [`*${ids.reminder}*`, 'drill'] : [`the group *${ids.group}*`, 'failback'];
   switch (event.type) {
     case 'rehearsal-planned':
-      return `${quoteText(name)} planned the drill of ${application} for ${formatDay(event.data.on, today)}. A reminder comes on that day.`;
+      return `${quoteText(name)} planned the drill of ${subject} for ${formatDay(event.data.on, today)}. A reminder comes on that day.`;
     case 'reminder-snoozed':
-      return `${quoteText(name)} snoozed the reminders of ${application} until ${formatDay(event.data.until, today)}: ${quoteText(event.data.reason)}`;
+      return `${quoteText(name)} snoozed the reminders of ${subject} until ${formatDay(event.data.until, today)}: ${quoteText(event.data.reason)}`;
     case 'turn-passed':
-      return `${formatMention(config, event.data.to)}, the drill of ${application} is yours now: ${quoteText(name)} passed it on.`;
+      return `${formatMention(config, event.data.to)}, the ${task} of ${subject} is yours now: ${quoteText(name)} passed it on.`;
     default:
       return '';
   }

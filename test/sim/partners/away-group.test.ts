@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { ANA } from '../../../sandbox/rehearsal/actions.ts';
 import { skipTime } from '../../../sandbox/world/schedules.ts';
 import { buildShape } from '../stories/shape.ts';
 import { playPartners, STANDBY, USER } from './partners.ts';
@@ -19,6 +20,17 @@ test('a group that is away is one reminder, and a failback warns until the earli
       const reminder = story.readSlack(morning_ms);
       expect(reminder).toMatch(/The group \*?all\*? needs attention.*blog, shop run in us-west-2.*\/dr failback all/s);
       expect(reminder).not.toMatch(/failback (shop|blog)/);
+
+      const ana = world.person(ANA);
+      for (const button of ['Pass to next', 'Snooze']) {
+        await ana.click(button);
+        await ana.waitForModal(/This reminder is about the group \*?all/);
+        if (button === 'Snooze') await ana.fill('reason', 'after the sale');
+        await ana.submit();
+      }
+      expect(story.readSlack(morning_ms)).toMatch(
+        /failback of the group \*?all\*? is yours now.*snoozed the reminders of the group \*?all/s,
+      );
 
       expect(await story.look('plan shop')).toContain(WARNING);
       const dialog = await story.look('failback shop');
