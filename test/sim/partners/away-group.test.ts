@@ -37,6 +37,13 @@ test('a group that is away is one reminder, and a failback warns until the earli
       expect(dialog).toContain(WARNING);
       expect(dialog).toContain('Request approval');
 
+      await story.ask('failback shop');
+      await partners.approve('shop');
+      await partners.waitUntil(() => partners.getMove('shop').rounds.length === 2);
+      expect(await story.look('approve shop', { account: 'U0BO' })).toContain(WARNING);
+      await story.people.abort(partners.getMove('shop'));
+      await partners.waitUntil(() => partners.getMove('shop').ended);
+
       await story.ask('failback blog');
       await story.people.attend('approve', 20);
       expect(partners.getMove('blog').ended?.outcome).toBe('succeeded');

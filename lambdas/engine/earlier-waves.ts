@@ -2,9 +2,9 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { listEarlierMembers } from '../../core/config/groups.ts';
 import { type EarlierMember, formatWaveWarning, isAwayFromHome } from '../../core/engine/groups/earlier-waves.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
-import type { Ledger } from '../engine/ledger.ts';
-import { readCurrentPlacement } from '../engine/placement-history.ts';
-import { loadOperationsBackTo } from '../engine/recent-operations.ts';
+import type { Ledger } from './ledger.ts';
+import { readCurrentPlacement } from './placement-history.ts';
+import { loadOperationsBackTo } from './recent-operations.ts';
 
 const READ_TIMEOUT_MS = 2_000;
 
