@@ -7,7 +7,7 @@ import type { UsersObserved } from '../../plan/placement/users.ts';
 import { diagnoseLatestUsers } from '../diagnosis/doubts.ts';
 
 /** How long a member that is ready to move home waits for the rest of its wave. */
-export const MAX_READY_WAIT_MINUTES = 10;
+const MAX_READY_WAIT_MINUTES = 10;
 
 /** Returns whether a failback may be urgent, and so must not wait for other applications. */
 export const areUsersAffected = (users: UsersObserved | undefined): boolean =>
