@@ -3,7 +3,7 @@ import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import { findLastEntranceCheck, isRescueMove } from '../entrances.ts';
 import type { ApprovalRound } from '../folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../operation.ts';
-import { isWaveRequest } from './group-request.ts';
+import { getCommandTarget, isWaveRequest } from './group-request.ts';
 import { findWaveStage } from './wave-stages.ts';
 
 /** Returns the applications that must serve users before this operation moves its own. */
@@ -65,3 +65,7 @@ export function needsGroupApproval(operation: Operation): boolean {
     isGroupRound(operation, round)
   );
 }
+
+/** Returns what people type after `approve` to answer this operation together with its group, if they can. */
+export const findGroupApprovalTarget = (operation: Operation): string | undefined =>
+  operation.request.group && needsGroupApproval(operation) ? getCommandTarget(operation.request.group) : undefined;

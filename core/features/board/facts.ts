@@ -19,6 +19,8 @@ export interface BoardOperation {
   readonly url: string | undefined;
   /** The group whose request includes this operation. */
   readonly group: string | undefined;
+  /** What people type after `approve`, if one approval answers for the whole group. */
+  readonly groupTarget?: string | undefined;
 }
 
 /**

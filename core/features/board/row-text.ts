@@ -61,6 +61,7 @@ function formatTaskLine(row: BoardRow): string | undefined {
 export function formatNextCommand(row: BoardRow): string | undefined {
   const { action, app, application, operation } = row.lead;
   if (action === undefined || action === 'runbook') return undefined;
+  if (operation?.groupTarget !== undefined && action === 'request') return `/dr approve ${operation.groupTarget}`;
   if (action === 'request') return `/dr ${operation?.isApproved ? 'watch' : 'approve'} ${application}`;
   const name = row.promotedGroup?.name ?? getTypedName(row);
   return `/dr ${action} ${name}${action === 'take-out' ? ` ${app.standby}` : ''}`;

@@ -9,7 +9,7 @@ import { isAwaitingRecheck } from '../../engine/approvals/drafts.ts';
 import { withPendingPlan } from '../../engine/approvals/rounds.ts';
 import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { hasFurtherEntrances } from '../../engine/entrances.ts';
-import { formatList, quoteText } from '../../engine/format/block-kit.ts';
+import { formatList, quoteProse, quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
 import { capitalize, formatExpectedDowntime, quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
 import { type GroupRequest, isWaveRequest } from '../../engine/groups/group-request.ts';
@@ -188,7 +188,7 @@ export function formatMemberLines(group: GroupRequest, plans: readonly MemberPla
         : isAwaited
           ? ' Later waves wait for it.'
           : ' *Later waves do not wait for it.*';
-    return `• *${application} is left out.* ${quoteText(why, 300)}${laterWavesNote}`;
+    return `• *${application} is left out.* ${quoteProse(why, 300)}${laterWavesNote}`;
   });
   return [...lines, ...leftOutLines];
 }

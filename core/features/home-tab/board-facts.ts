@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { escapeEntities } from '../../engine/format/block-kit.ts';
+import { findGroupApprovalTarget } from '../../engine/groups/groups.ts';
 import { findApprovedRound } from '../../engine/operation.ts';
 import { shouldOfferDrill } from '../../engine/verdict/reasons.ts';
 import { chooseNextMove, type MoveFacts } from '../../plan/assessment/next-move.ts';
@@ -57,6 +58,7 @@ export function toOverviewBoardFacts(overview: ApplicationOverview, config: Conf
         startedStepCount: running.steps.size,
         url: overview.messageUrl,
         group: running.request.group?.name,
+        groupTarget: findGroupApprovalTarget(running),
       },
     twoWriters:
       oldWriterUse && `${formatTwoWriters(oldWriterUse, app)}${overview.isDataDisputed ? '' : ' Delete nothing.'}`,

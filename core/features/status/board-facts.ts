@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { escapeEntities, formatList } from '../../engine/format/block-kit.ts';
+import { findGroupApprovalTarget } from '../../engine/groups/groups.ts';
 import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { formatNoAnswerYet } from '../../plan/placement/home.ts';
 import {
@@ -57,6 +58,7 @@ export function toStatusBoardFacts({ app, observation, status }: ObservedApplica
             startedStepCount: newest?.steps.size ?? 0,
             url: operation.url ?? undefined,
             group: newest?.request.group?.name,
+            groupTarget: newest && findGroupApprovalTarget(newest),
           },
     twoWriters: status.twoWriters,
     blockers: [

@@ -3,9 +3,13 @@ import { withPendingPlan } from '../../engine/approvals/rounds.ts';
 import { getOperationKindTitle } from '../../engine/format/text.ts';
 import { formatGroupSubject, getCommandTarget } from '../../engine/groups/group-request.ts';
 import { isAwaitingWave } from '../../engine/groups/groups.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { NOTHING_TO_DO } from '../../slack/messages/next-command.ts';
 import { formatSoloOrArmedWarning } from '../../slack/messages/root-top.ts';
 import { getPhase } from '../../slack/messages/state.ts';
-import { getGroupStatus } from '../groups/group-message.ts';
+import { findReadyAt, isBeingPrepared } from '../../steps/preflight/wave-wait.ts';
+import { getGroupStatus, listRestOfGroupLines } from '../groups/group-message.ts';
+import { isQuestionIncomplete } from '../groups/notification.ts';
 import {
   findGroupOutcome,
   formatMemberState,
@@ -40,22 +44,29 @@ export function buildGroupScreen(view: GroupView): WatchScreen {
   const memberNotices = ownStates
     .filter(({ member }) => member.rounds[0]?.decision !== undefined)
     .flatMap(({ member, phase }) =>
-      [`${formatMemberState(member, config, now)}.`, ...(isAwaitingWave(member) ? [] : listNotices(member, phase))].map(
-        (text) => `${member.application}: ${text}`,
-      ),
+      [
+        `${formatMemberState(member, config, now)}.`,
+        ...(isAwaitingOthers(member) ? [] : listNotices(member, phase)),
+      ].map((text) => `${member.application}: ${text}`),
     );
+  // A terminal cannot edit a question, so it waits until the whole wave has asked.
+  const isAsking = askedTogether.length > 0 && !isQuestionIncomplete(members, true, Date.parse(now));
 
   return {
     events: [],
     notices: [...soloWarnings, ...memberNotices],
     steps: [],
-    progress: `${group.name}: ${members.filter(hasMemberMoved).length} of ${members.length} moved${askedTogether.length === 0 ? '' : ', waiting for people'}`,
+    progress: `${group.name}: ${members.filter(hasMemberMoved).length} of ${members.length} moved${isAsking ? ', waiting for people' : ''}`,
     decisions: [
       ...ownStates.flatMap(({ member, phase }) => listDecisions(withPendingPlan(member), config, phase)),
-      ...(askedTogether.length === 0 ? [] : [describeGroupDecision(view, verdict, status.lines)]),
+      ...(isAsking ? [describeGroupDecision(view, verdict, status.lines)] : []),
     ],
   };
 }
+
+/** The state of such a member says what it waits for, so its step's progress would only repeat that. */
+const isAwaitingOthers = (member: Operation): boolean =>
+  isAwaitingWave(member) || (isBeingPrepared(member) && findReadyAt(member) !== undefined);
 
 function describeGroupDecision(
   { group, members, config, now }: GroupView,
@@ -84,11 +95,8 @@ function describeGroupDecision(
 }
 
 /** Lists each task once, with the applications that it concerns. */
-function describeGroupEnd(
-  { group, members, config, now }: GroupView,
-  verdict: Verdict,
-  result: readonly string[],
-): ScreenEnd {
+function describeGroupEnd(view: GroupView, verdict: Verdict, result: readonly string[]): ScreenEnd {
+  const { group, members, config, now } = view;
   const ends = members.map((member) => ({
     name: member.application,
     state: formatMemberState(member, config, now),
@@ -103,10 +111,11 @@ function describeGroupEnd(
   // Each application's list begins with its most dangerous task, so the lists are merged by position.
   const tasks = ends
     .flatMap(({ name, end }) => (end?.toDos ?? []).map((text, position) => ({ name, text, position })))
+    .filter(({ text }) => !text.startsWith(NOTHING_TO_DO))
     .toSorted((a, b) => a.position - b.position);
   const toDos = [...groupBy(tasks, ({ text }) => text)].map(([text, sameTasks]) => {
     const names = sameTasks.map(({ name }) => name);
     return names.length === members.length ? text : `${names.join(', ')}: ${text}`;
   });
-  return { details, verdict, result, toDos };
+  return { details, verdict, result, toDos: [...toDos, ...listRestOfGroupLines(view, verdict.label === 'DONE')] };
 }

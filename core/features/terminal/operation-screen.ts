@@ -6,7 +6,7 @@ import { escapeEntities } from '../../engine/format/block-kit.ts';
 import { formatDuration, getElapsed_s, quoteStepTitle } from '../../engine/format/text.ts';
 import type { EventType, LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { OperationHistory } from '../../engine/ledger/stored.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { findPendingAbort, isAbortOpen } from '../../engine/runner/stall.ts';
 import { formatDrillLines } from '../../slack/messages/drill-result.ts';
 import { listToDos } from '../../slack/messages/end-to-dos.ts';
@@ -102,9 +102,11 @@ export function listNotices(operation: Operation, phase: Phase): readonly string
   const failures = (phase.phase === 'running' ? phase.steps : []).flatMap(({ step, progress }) => {
     const isFailing = progress?.failedRead !== undefined || progress?.isChangeFailing;
     // `preflight` changes nothing, so it reports progress only while something keeps the move from starting.
+    // A report from before its newest question is outdated.
+    const isHeld = step === 'preflight' && (progress?.at ?? '') > (getCurrentRound(operation)?.askedAt ?? '');
     const text =
       describeStoppedStep(operation, step) ??
-      (progress && (isFailing || step === 'preflight') ? formatProgress(progress) : undefined);
+      (progress && (isFailing || isHeld) ? formatProgress(progress) : undefined);
     return text === undefined ? [] : [`${quoteStepTitle(step, operation)}: ${text}`];
   });
   const abortNotices = isAbortOpen(operation) ? [] : [formatClosedAbort(operation)];
