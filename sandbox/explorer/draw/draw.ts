@@ -30,6 +30,7 @@ import { withPromotedFollower } from './draw-promoted-follower.ts';
 import { withRefusedPages } from './draw-refused-pages.ts';
 import { withRestoredDatabase } from './draw-restored-database.ts';
 import { withUnstoppedHome } from './draw-unstopped-home.ts';
+import { withWaves } from './draw-waves.ts';
 import { withWorkByHand } from './draw-work-by-hand.ts';
 import { withZoneRoleFault } from './draw-zone-role.ts';
 import { withGradualLoss } from './gradual-loss.ts';
@@ -96,6 +97,13 @@ const EVENTS = 60;
  * a lost region.
  */
 export function drawRun(target: Target, seed: string): Run {
+  const run = drawRunWithoutWaves(target, seed);
+  // CI's pairs of settings rely on their stories as they were drawn. Its replays have waves.
+  if (target.isOwn || isPartialSeed(seed) || CI_SEEDS.includes(seed)) return run;
+  return withWaves(seeded(`waves/${seed}`), run, (what, setup) => canHappen(what, applicationOf(target, setup), false));
+}
+
+function drawRunWithoutWaves(target: Target, seed: string): Run {
   const run = drawRunOfAllEntrances(target, seed);
   const isWritten = !target.isOwn && CI_STORY_SEEDS.slice(0, OPERATION_STORIES.length).includes(seed);
   const app = applicationOf(target, run.setup);
@@ -133,7 +141,7 @@ const movesShopAlone = ({ operation, people, troubles, waitsOut }: Act): boolean
 function addLastSettings(random: Random, drawn: Run): Setup {
   const setup = { ...drawn.setup };
   for (const [key, setting] of Object.entries(SETTINGS).filter(([, { isDrawnLast }]) => isDrawnLast)) {
-    if (key === 'partner' && drawn.acts.some(movesShopAlone)) continue;
+    if (key === 'twoTeams' || (key === 'partner' && drawn.acts.some(movesShopAlone))) continue;
     const value = pick(random.split(key), setting.values);
     if (value !== setting.values[0] && (setting.fits?.(value, setup) ?? true)) setup[key] = value;
   }

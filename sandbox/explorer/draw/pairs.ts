@@ -15,7 +15,7 @@ interface Choice {
 }
 
 /** These values prevent every move, so nothing would meet beside them. Drawn runs have them. */
-const BLOCKING_VALUES: readonly SettingValue[] = ['multivalue', 'fails', 'never-done', 'observe', 'drill'];
+export const BLOCKING_VALUES: readonly SettingValue[] = ['multivalue', 'fails', 'never-done', 'observe', 'drill'];
 
 const CHOICES: readonly Choice[] = Object.entries(SETTINGS).flatMap(([key, setting]) => {
   if (setting.isUnpaired) return [];

@@ -12,7 +12,7 @@ import { confirms, isLoaded } from '../../rehearsal/seen.ts';
  */
 export async function askForSame(person: Person, operation: Operation): Promise<View | undefined> {
   const { plan } = withPendingPlan(operation);
-  const action = operation.request.group === undefined ? `modal:open-${plan.kind}` : 'modal:open-group';
+  const action = operation.request.group && plan.kind === 'promote' ? 'modal:open-group' : `modal:open-${plan.kind}`;
   const isPressed = plan.drill === undefined && (await isInTime(person.click(action, { timeout_s: 1 })));
   if (!isPressed) await person.type(formatRepeatCommand(plan));
   const view = await person.waitForModal(isLoaded, { timeout_s: 60 });

@@ -1,5 +1,6 @@
 import { findPauseDecision } from '../../../core/engine/approvals/pause-decision.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
+import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { findWayBack } from '../../../core/steps/diagnosis/way-back.ts';
@@ -42,6 +43,8 @@ const isAskingFirstApproval = (operation: Operation): boolean =>
 
 const hasMethods = ({ content }: View): boolean =>
   fieldsOf(objectsOf(content, 'blocks')).some(({ label }) => label === 'Method');
+
+type ChooseManner = (app: RunningApplication) => Act['people'];
 
 /** The people of a run. They do one thing at a time, and press only what their screen offers. */
 export class People {
@@ -116,23 +119,25 @@ export class People {
   /** Asks once for the promote of the whole group. */
   async requestGroup(): Promise<void> {
     const stage = this.#stage;
-    await this.#type(stage.app, PLAIN_ACT, GROUP).catch((error: Error) =>
+    await this.#type(stage.app, PLAIN_ACT, GROUP, false).catch((error: Error) =>
       stage.note(`not requested: ${error.message.slice(0, 300)}`),
     );
   }
 
   /**
-   * Answers the open operations' questions and pauses as `manner` says, until the operations end or `minutes` have
+   * Answers the open operations' questions and pauses as `manners` says, until the operations end or `minutes` have
    * passed. Obedient people also stay while writes fail.
    */
-  async attend(manner: Act['people'], minutes: number, approve_min = 0): Promise<void> {
+  async attend(manners: Act['people'] | ChooseManner, minutes: number, approve_min = 0): Promise<void> {
     const stage = this.#stage;
+    const chooseManner: ChooseManner = typeof manners === 'function' ? manners : () => manners;
     const until_ms = stage.now_ms() + minutes * MINUTE_MS;
     const { applications } = stage.world;
     const isNeeded = (app: RunningApplication): boolean =>
-      stage.findOpenOperation(app) !== undefined || (this.#obeys(app, manner) && this.#obedience.hasWork());
+      stage.findOpenOperation(app) !== undefined || (this.#obeys(app, chooseManner(app)) && this.#obedience.hasWork());
     while (stage.now_ms() < until_ms && applications.some(isNeeded)) {
       for (const app of applications) {
+        const manner = chooseManner(app);
         const answered = this.#obeys(app, manner)
           ? this.#obedience.act(approve_min)
           : this.#answer(app, manner, approve_min);
@@ -290,6 +295,12 @@ export class People {
     // The first sentence, which Slack shows, names the opposite move.
     if (/^[^.]*`\/dr \w+ \S+` can take over/.test(pause?.why ?? ''))
       return this.#type(app, PLAIN_ACT, app.name, operation.plan.kind === 'promote');
+    // A wave's member does not leave without a partner that has no move, and its pause names the partner's command.
+    const advised = isWaveRequest(operation.request.group)
+      ? /Request \/dr failback ([\w-]+)/.exec(pause?.why ?? '')
+      : null;
+    const partner = stage.world.applications.find(({ name }) => name === advised?.[1]);
+    if (partner !== undefined) return this.request(partner, PLAIN_ACT, 1);
     if (typeForwardingCommand(stage.world, app, pause?.why ?? '')) {
       stage.note('people enable write forwarding', 'trouble');
       return this.#team.decide(operation, 'retry');

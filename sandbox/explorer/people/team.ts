@@ -1,9 +1,12 @@
+import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
 import { isGroupRound, isPausedForWave } from '../../../core/engine/groups/groups.ts';
+import { findWaveStage } from '../../../core/engine/groups/wave-stages.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { fieldsOf } from '../../../simulator/slack/inputs.ts';
 import { objectsOf } from '../../../simulator/slack/json.ts';
 import type { Message, View } from '../../../simulator/slack/model.ts';
 import type { Person } from '../../../simulator/slack/person.ts';
+import { buttonIn } from '../../../simulator/slack/screen.ts';
 import { confirmRetry } from '../../rehearsal/actions.ts';
 import { answersFor, atTerminal } from '../../rehearsal/scenarios/without-slack.ts';
 import { confirms, hasField, isRefusal } from '../../rehearsal/seen.ts';
@@ -12,6 +15,9 @@ import { onCall, UNLISTED_ON_CALL } from '../../world/people.ts';
 import type { Setup } from '../settings/settings.ts';
 import { findKeptDatabase, type Stage } from '../stage.ts';
 import { askForSame } from './joining.ts';
+
+/** While some members of a wave ask for their move, this button approves the preparation of the others. */
+const FIRST_STAGE_LABEL = 'Approve stage 1 ...';
 
 /** A person of `muster.yaml`. Without a Slack account they use the command line. */
 interface Member {
@@ -42,16 +48,28 @@ export class Team {
       }));
   }
 
-  /** Aborts the operation, or its whole group if it belongs to one. */
+  /** Aborts the operation, or its whole group if it belongs to one. People stop a wave by the group's name. */
   async abort(operation: Operation): Promise<void> {
-    const { id } = operation.request.group ?? operation;
-    const { world } = this.#stage;
+    const { group } = operation.request;
+    const id = group !== undefined && isWaveRequest(group) ? group.name : (group ?? operation).id;
     const member = this.#members.findLast(({ isApprover }) => isApprover);
     if (member === undefined) return;
     this.#stage.note(`${member.id} aborts ${id}`);
-    if (member.account === undefined)
-      await atTerminal(world, member.id).type(`abort ${id}`, { answers: answersFor('') });
-    else await world.client.command(member.account, world.config.slack.channel, `/dr abort ${id}`);
+    await this.#typeStop(member, `abort ${id}`);
+  }
+
+  /** Declines for one member of a group. The button of the group's message would decline for all. */
+  async declineAlone({ application }: Operation): Promise<void> {
+    const member = this.#members.findLast((one) => this.#mayApprove(one, application));
+    if (member === undefined) return;
+    this.#stage.note(`${member.id} declines ${application}`);
+    await this.#typeStop(member, `decline ${application}`);
+  }
+
+  async #typeStop({ account, id }: Member, line: string): Promise<void> {
+    const { world } = this.#stage;
+    if (account === undefined) await atTerminal(world, id).type(line, { answers: answersFor('') });
+    else await world.client.command(account, world.config.slack.channel, `/dr ${line}`);
   }
 
   /** Slack gives an app 3 s to open a dialog, so a slow Slack opens none. People then use the command line if they can. */
@@ -108,7 +126,8 @@ export class Team {
     );
     if (member === undefined) return;
     const outsider = this.#members.find((one) => one.isApprover && !this.#mayApprove(one, application));
-    if (outsider !== undefined && button === 'approve') {
+    // The press of another team's approver would answer that team's own question.
+    if (outsider !== undefined && button === 'approve' && !('twoTeams' in this.#setup)) {
       await this.#press(outsider, operation, button).catch((error: Error) =>
         this.#stage.note(`${outsider.id} is refused: ${error.message.slice(0, 100)}`),
       );
@@ -141,7 +160,11 @@ export class Team {
     if (button === 'approve' && this.#setup['onCall'] === true) {
       await this.sitDown(UNLISTED_ON_CALL).click(button, { timeout_s: 30, in: isOfOperation });
     }
-    await person.click(button, { timeout_s: 30, in: isOfOperation });
+    const hasOwnButton =
+      button === 'approve' &&
+      findWaveStage(operation) === 'prepare' &&
+      person.messages().some((one) => isOfOperation(one) && buttonIn(one, one.blocks, FIRST_STAGE_LABEL));
+    await person.click(hasOwnButton ? FIRST_STAGE_LABEL : button, { timeout_s: 30, in: isOfOperation });
     if (button === 'retry') return confirmRetry(person);
     const isLoaded = (view: View): boolean => confirms('approve')(view) || hasField('reason')(view) || isRefusal(view);
     const view = await person.waitForModal(isLoaded, { timeout_s: 60 });

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { GROUP_WAVES, withGroup } from '../../rehearsal/scenarios/groups.ts';
+import { withOwnApprovers } from '../../rehearsal/scenarios/teams.ts';
 import type { SeedChanges } from '../../world/seed-changes.ts';
 import { repeat } from '../draw/lots.ts';
 
@@ -37,10 +38,19 @@ function withPartner(config: Config, value: unknown): Config {
   return { ...grouped, applications: { ...grouped.applications, blog: { ...blog, database } } };
 }
 
+/** The member of a group whose approvers may be another team, or may answer a wave otherwise than the rest. */
+export const DISSENTING_APPLICATION = 'blog';
+
+function withTwoTeams(config: Config): Config {
+  const names = Object.keys(config.applications);
+  const teams = names.map((name) => [name, name === DISSENTING_APPLICATION ? ['chen', 'eli'] : ['ana', 'bo']]);
+  return withOwnApprovers(Object.fromEntries(teams))(config);
+}
+
 export const GROUP_SETTINGS = {
   /**
    * Groups the shop with two copies of the default shop. People promote the group, and run other operations on the shop
-   * alone.
+   * alone, unless an act `isByWaves`.
    */
   group: {
     values: [...repeat(30, () => 'none'), ...Object.keys(GROUP_WAVES)],
@@ -56,5 +66,14 @@ export const GROUP_SETTINGS = {
       setup['database'] === 'cluster' && EXCLUDED.every((key) => !(key in setup)),
     configure: withPartner,
     seed: (value: unknown): SeedChanges => ({ usedDatabases: LINKS[`${value}`] ?? {} }),
+  },
+  /** `blog` has other approvers than the rest of its group. Only sandbox/explorer/draw/draw-waves.ts draws it. */
+  twoTeams: {
+    values: [false, true],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_: unknown, setup: Readonly<Record<string, unknown>>): boolean =>
+      ('group' in setup || 'partner' in setup) && !('ownApprovers' in setup),
+    configure: withTwoTeams,
   },
 } as const;

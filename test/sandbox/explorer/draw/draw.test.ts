@@ -6,7 +6,14 @@ import { withoutApplicationNames } from '../../../../core/config/application-nam
 import { parseConfig } from '../../../../core/config/parse.ts';
 import { unbindSwitchFunctions } from '../../../../core/config/switches.ts';
 import { requireValidConfig } from '../../../../infra/config-file.ts';
-import { CI_SEEDS, configOf, drawRun, drawRuns, isApprovedMoveAct } from '../../../../sandbox/explorer/draw/draw.ts';
+import {
+  CI_SEEDS,
+  configOf,
+  drawRun,
+  drawRuns,
+  isApprovedMoveAct,
+  listFeatures,
+} from '../../../../sandbox/explorer/draw/draw.ts';
 import { listAllowedPairs, listPairs } from '../../../../sandbox/explorer/draw/pairs.ts';
 import { isPartialOutage } from '../../../../sandbox/explorer/draw/partial-outage.ts';
 import { compactRun, parseRun, type Run } from '../../../../sandbox/explorer/run.ts';
@@ -19,6 +26,7 @@ const draw = (seed: number, count: number, target = example) => drawRuns(target,
 const runs = draw(1, 2_000);
 const ciRuns = runs.slice(0, CI_SEEDS.length);
 const entranceRuns = runs.filter(({ setup }) => 'entrances' in setup);
+const teamRuns = runs.filter(({ setup }) => 'twoTeams' in setup);
 
 test('the explorer generates the same runs for a seed, and different runs for another seed', () => {
   expect(draw(1, 20)).toEqual(runs.slice(0, 20));
@@ -104,6 +112,26 @@ test('a page breaks in either region, before planned moves and rescues, but in n
   expect(listDraws(ciRuns)).toEqual([]);
 });
 
+test('about a tenth of the runs fail a group back by waves, with each thing that may happen on the way', () => {
+  const waveRuns = runs.filter(({ acts }) => acts.some(({ isByWaves }) => isByWaves));
+  expect(waveRuns.length / runs.length).toBeCloseTo(0.1, 1);
+  expect(ciRuns.filter((run) => waveRuns.includes(run))).toEqual([]);
+
+  const wanted = [
+    ['group=shop-first'],
+    ['group=shop-last', 'home-lost'],
+    ['partner', 'home-lost'],
+    ['partner', 'abort'],
+    ['partner', 'people=abort'],
+    ['partner', 'dissent=declines-preparation'],
+    ['group=one-wave', 'dissent=declines-move'],
+    ['partner', 'twoTeams', 'dissent=late'],
+    ['group=one-wave', 'twoTeams', 'dissent=late'],
+  ];
+  const drawn = waveRuns.map(listFeatures);
+  expect(wanted.filter((all) => !drawn.some((features) => all.every((one) => features.includes(one))))).toEqual([]);
+});
+
 test('about half of the generated runs are partial outages', () => {
   expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
 });
@@ -136,7 +164,7 @@ test('drawRuns returns only runs that have all the requested features', () => {
 });
 
 test('the explorer generates valid configurations', () => {
-  for (const { seed, setup } of [...ciRuns, ...entranceRuns].filter((_, nth) => nth % 5 === 0)) {
+  for (const { seed, setup } of [...ciRuns, ...entranceRuns, ...teamRuns].filter((_, nth) => nth % 5 === 0)) {
     const text = stringify(unbindSwitchFunctions(withoutApplicationNames(configOf(example, setup))), {
       aliasDuplicateObjects: false,
     });
