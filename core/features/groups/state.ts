@@ -4,7 +4,13 @@ import { isWriterMove } from '../../data/kinds.ts';
 import { findPauseDecision } from '../../engine/approvals/pause-decision.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
-import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups/groups.ts';
+import {
+  hasTargetServedUsers,
+  isAwaitingWave,
+  isGroupRound,
+  isPausedForWave,
+  needsGroupApproval,
+} from '../../engine/groups/groups.ts';
 import { findPartnerWait } from '../../engine/groups/partner-wait.ts';
 import { findWaveStage } from '../../engine/groups/wave-stages.ts';
 import type { OperationOutcome } from '../../engine/ledger/ledger.ts';
@@ -13,7 +19,7 @@ import { findPendingAbort } from '../../engine/runner/stall.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listNextActions, type NextAction } from '../../slack/messages/next-action.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
-import { findReadyAt } from '../../steps/preflight/wave-wait.ts';
+import { isWaitingForWave } from '../../steps/preflight/wave-wait.ts';
 import { listFailedPages } from '../../steps/verify/failed-pages.ts';
 
 /** Returns the members that people are asked to approve now. */
@@ -83,8 +89,9 @@ export function formatMemberState(member: Operation, config: Config, now: string
   if (nextAction !== undefined) return STATE_TEXT_BY_NEXT_ACTION[nextAction.kind];
   const wait = findPartnerWait(member);
   if (wait !== undefined) return `Waiting for ${wait.partner}, which shares a database`;
+  if (findWaveStage(member) !== undefined && needsGroupApproval(member)) return 'Waiting for people';
   if (findWaveStage(member) === 'prepare')
-    return findReadyAt(member) === undefined ? `Preparing ${member.plan.to}` : 'Waiting for the rest of the wave';
+    return isWaitingForWave(member) ? 'Waiting for the rest of the wave' : `Preparing ${member.plan.to}`;
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 

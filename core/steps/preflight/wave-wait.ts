@@ -28,6 +28,9 @@ export const isBeingPrepared = (member: Operation): boolean =>
 export const mayWaitForWave = (member: Operation): boolean =>
   findWaveStage(member) === 'prepare' && member.notes.every(({ note }) => note.kind !== 'wave-wait-ended');
 
+export const isWaitingForWave = (member: Operation): boolean =>
+  mayWaitForWave(member) && findReadyAt(member) !== undefined;
+
 /** Returns whether the member gets ready by itself. One that waits for a partner does so only if the partner does. */
 function willBeReady(member: Operation, members: readonly Operation[]): boolean {
   const partner = findPartnerWait(member)?.partner;

@@ -1,7 +1,8 @@
 import { formatList } from '../../../core/engine/format/block-kit.ts';
+import { needsOwnFailback } from '../../../core/engine/groups/wave-stages.ts';
 import type { Note } from '../../../core/engine/runner/notes.ts';
 import type { PreflightData } from '../../../core/steps/preflight/definition.ts';
-import { findReadyAt, listAwaitedMembers, mayWaitForWave } from '../../../core/steps/preflight/wave-wait.ts';
+import { isWaitingForWave, listAwaitedMembers, mayWaitForWave } from '../../../core/steps/preflight/wave-wait.ts';
 import { loadGroupOperations } from '../../engine/groups.ts';
 import type { Step } from '../../engine/runner/step.ts';
 
@@ -25,10 +26,11 @@ export const withWaveWait = <Checks>(
 
     const loadAwaited = async (): Promise<readonly string[]> =>
       listAwaitedMembers(operation, await loadGroupOperations(ledger, group), now_ms);
-    if (findReadyAt(operation) !== undefined) return { awaited: await loadAwaited() };
+    if (isWaitingForWave(operation)) return { awaited: await loadAwaited() };
 
     const checks = await step.observe(context);
-    const awaited = step.decide(checks, context).do === 'ask' ? await loadAwaited() : [];
+    const decision = step.decide(checks, context);
+    const awaited = decision.do === 'ask' && !needsOwnFailback(decision.plan) ? await loadAwaited() : [];
     return awaited.length === 0 ? { checks } : { awaited };
   },
 
