@@ -7,14 +7,17 @@ import type { Message as Rendered } from '../../../../core/engine/format/block-k
 import type { Operation } from '../../../../core/engine/operation.ts';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { renderGroupMessage } from '../../../../core/features/groups/group-message.ts';
+import { renderGroupConfirmation, renderGroupModal } from '../../../../core/features/groups/group-modals.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderPlanModal } from '../../../../core/slack/messages/modals.ts';
 import { renderApprovalReply, renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { hiddenButtons } from '../../../../sandbox/rehearsal/invariants/people-are-called.ts';
 import { dialogFaults, messageFaults } from '../../../../sandbox/rehearsal/invariants/short-decisions.ts';
+import { complaintsOfBlocks, complaintsOfView } from '../../../../simulator/slack/blocks.ts';
 import type { Message, View } from '../../../../simulator/slack/model.ts';
 import { renderMessage } from '../../../../simulator/slack/render.ts';
+import { WaveWorld } from '../../../lambdas/wave-world.ts';
 import { NONCE, OperationStreams, requestedPromote, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
 const NOW = '2026-11-20T23:16:00.000Z';
@@ -285,3 +288,37 @@ test.each(TEAMS)('a group’s approval request fits the screen, for %s', (_, tea
   expect(listFaults(message)).toEqual([]);
   expect(renderMessage(toMessage(message))).toMatch(/REAL.*by force.*Worst loss.*Approve/s);
 });
+
+const WAVE_NAMES = Array.from({ length: 30 }, (_, nth) => `application-with-a-long-name-${nth}`);
+const DOUBT = { facts: { isHomeInDoubt: true, warnings: [fill(110), fill(100)] } } as const;
+const askToMove = (wave: WaveWorld, names: readonly string[], change = {}): WaveWorld =>
+  names.reduce((asked, name) => asked.prepare(name).askToMove(name, change), wave);
+
+const WAVE_REQUESTS: readonly (readonly [string, (wave: WaveWorld) => WaveWorld, RegExp])[] = [
+  ['stage 1', (wave) => wave, /Stage 1 of 2.*30 applications/s],
+  ['stage 2', (wave) => askToMove(wave, WAVE_NAMES), /Stage 2 of 2.*30 applications.*Worst loss/s],
+  ['a home in doubt', (wave) => askToMove(wave, WAVE_NAMES, DOUBT), /may not be ready.*30 with warnings.*Worst loss/s],
+  ['both stages', (wave) => askToMove(wave, WAVE_NAMES.slice(15)), /Stage 2 of 2.*Worst loss.*Approve stage 1/s],
+];
+
+test.each(TEAMS.flatMap(([size, team]) => WAVE_REQUESTS.map(([name, ask, kept]) => ({ size, team, name, ask, kept }))))(
+  'the message of a wave of 30 about $name fits the screen and Slack’s limits, for $size',
+  ({ team, ask, kept }) => {
+    const approvers = (nth: number) => (team === LARGE_TEAM ? {} : { approvers: ['ana', nth % 2 ? 'bo' : 'chen'] });
+    const apps = Object.fromEntries(WAVE_NAMES.map((name, nth) => [name, approvers(nth)]));
+    const { view } = ask(new WaveWorld(apps, team).request());
+    const leftOut = [{ application: 'desk', wave: 1, why: fill(300) }];
+    const group = { ...view.group, name: 'group-with-a-very-long-name-too', leftOut };
+
+    const message = renderGroupMessage({ ...view, group });
+    expect([...listFaults(message), ...complaintsOfBlocks(message.blocks, 'message', 'blocks')]).toEqual([]);
+    expect(renderMessage(toMessage(message))).toMatch(kept);
+
+    const binding = { hash: fill(64), nonce: NONCE, rounds: view.members.map(() => 2) };
+    for (const dialog of [
+      renderGroupModal({ group, members: view.members, locksByMember: [], fingerprint: NONCE }, team, ''),
+      renderGroupConfirmation({ ...view, group }, 'approve', binding, []),
+    ])
+      expect([...listDialogFaults(dialog), ...complaintsOfView(dialog, 'modal')]).toEqual([]);
+  },
+);
