@@ -118,7 +118,10 @@ async function raiseToMove(): Promise<void> {
   await runCommand('cdk deploy Muster --require-approval never');
   await runCommand('muster adopt-record shop --yes');
   assert.deepEqual((await listAliases()).map(({ Failover }) => Failover).sort(), ['PRIMARY', 'SECONDARY']);
-  checkReport(await runCommand('muster doctor'));
+
+  const report = await runCommand('muster doctor --verbose');
+  checkReport(report);
+  assert.match(report, /✓ the ledger's policy refuses events from other roles/, 'doctor has not accepted the policy.');
 }
 
 /** Throws unless the report says READY. `setup` ends with status 0 whatever its report says. */
