@@ -201,7 +201,8 @@ test.each([
       expect((await promote(story)).includes('api.shop.example.com fails, and its users move too.')).toBe(watch);
       await story.people.attend('approve', 20);
       repair();
-      await story.wait(1.5);
+      // The watch's next run may be a minute away, and takes 42 s to close the alert.
+      await story.wait(2);
       expect(await story.look('status shop')).toContain(headline);
     },
   ),
