@@ -10,6 +10,7 @@ import { getCommandTarget } from '../../../core/engine/groups/group-request.ts';
 import { getMemberIndex, isGroupRound, needsGroupApproval } from '../../../core/engine/groups/groups.ts';
 import { findWaveStage, WAVE_STAGES, type WaveStage } from '../../../core/engine/groups/wave-stages.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
+import { listFollowingMoves } from '../../../core/features/groups/following-moves.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
 import { listMembersPausedForWave } from '../../../core/features/groups/state.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
@@ -168,7 +169,9 @@ export async function recordGroupVote(
 
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
-  const recordedResults = await runAllToEnd(questions, async ({ member, round, nonce }) => {
+  const followers = choice === 'abort' ? listFollowingMoves(context.config, members) : [];
+  const ownQuestions = questions.filter(({ member }) => !followers.includes(member));
+  const recordedResults = await runAllToEnd(ownQuestions, async ({ member, round, nonce }) => {
     const sawRecovery = incomingVote.recovered?.includes(getMemberIndex(member)) === true;
     const vote = {
       ...incomingVote,
@@ -188,7 +191,8 @@ export async function recordGroupVote(
 
   const listNamesWithCode = (code: string | undefined): readonly string[] =>
     results.filter(({ refusal }) => refusal?.code === code).map(({ application }) => application);
-  const [countedNames, pastNoReturnNames] = [listNamesWithCode(undefined), listNamesWithCode('past-no-return')];
+  const countedNames = listNamesWithCode(undefined);
+  const pastNoReturnNames = [...listNamesWithCode('past-no-return'), ...followers.map((one) => one.application)];
   const refusals = results.flatMap(({ refusal }) => (refusal && refusal.code !== 'past-no-return' ? [refusal] : []));
   if (countedNames.length === 0) {
     return err(
@@ -231,7 +235,7 @@ export async function recordGroupVote(
       : [`Past the point of no return, so they go on: ${pastNoReturnNames.join(', ')}.`]),
     ...refusals.map(({ sentence }) => sentence),
   ];
-  return ok({ receipt: receipt.join('\n'), isPartial: countedNames.length < results.length });
+  return ok({ receipt: receipt.join('\n'), isPartial: countedNames.length < questions.length });
 }
 
 interface QuestionSelection {
