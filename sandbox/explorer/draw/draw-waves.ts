@@ -40,10 +40,11 @@ const WAYS_HOME: Readonly<Record<string, (random: Random) => WayHome>> = {
   }),
   abort: (random) => ({
     setup: pick(random, WITH_SHOP_IN_WAVE),
-    act:
-      random.next() < 1 / 3
-        ? { people: 'abort' }
-        : { troubles: [drawHalfway(random, 'abort', PLAIN_TROUBLE.lasts_min)] },
+    act: pick<Partial<Act>>(random, [
+      { people: 'abort' },
+      { troubles: [drawHalfway(random, 'abort', PLAIN_TROUBLE.lasts_min)] },
+      { troubles: [{ ...PLAIN_TROUBLE, what: 'abort-at-no-return', at: 'promote-database' }] },
+    ]),
   }),
   'declined-member': (random) => ({
     setup: { ...pick(random, WITH_SHOP_IN_WAVE), ...(random.next() < 1 / 2 && { twoTeams: true }) },

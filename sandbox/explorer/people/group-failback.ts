@@ -100,7 +100,7 @@ export async function failBackGroup(
     await attendWave(stage, people, team, act, minutes);
 
     if (!stage.serves(stage.app.config.home)) {
-      await people.requestGroup();
+      await people.requestGroup(false);
       return people.attend('approve', minutes);
     }
     if (listAway().length > 0) return;

@@ -116,10 +116,10 @@ export class People {
     await this.attend('approve', 35);
   }
 
-  /** Asks once for the promote of the whole group. */
-  async requestGroup(): Promise<void> {
+  /** Asks once for the promote of the whole group. If people believe that it is away, they only open its list. */
+  async requestGroup(isAway = this.isAway(this.#stage.app)): Promise<void> {
     const stage = this.#stage;
-    await this.#type(stage.app, PLAIN_ACT, GROUP, false).catch((error: Error) =>
+    await this.#type(stage.app, PLAIN_ACT, GROUP, isAway).catch((error: Error) =>
       stage.note(`not requested: ${error.message.slice(0, 300)}`),
     );
   }

@@ -23,7 +23,7 @@ async function replay(seed: string, setup: object, failback: object) {
 
   const entries = stage.world.applications.map((app) => [app.name, stage.listOperations(app).slice(1)] as const);
   const outcomes = Object.fromEntries(entries.map(([name, moves]) => [name, moves.map(formatMove)]));
-  return { moves: Object.fromEntries(entries), outcomes };
+  return { moves: Object.fromEntries(entries), outcomes, diary: stage.diary };
 }
 
 const parseTime_ms = (at: string | undefined) => Date.parse(at ?? '');
@@ -58,6 +58,18 @@ test('an abort by the group’s name stops both partners of a wave whose move is
   expect(outcomes).toEqual({ shop: ['shared failback aborted'], blog: ['shared failback aborted'] });
   for (const [failback] of Object.values(moves))
     expect(failback?.rounds.map(({ decision }) => decision?.outcome)).toEqual(['approved', 'approved']);
+});
+
+test('an abort between the partners’ points of no return stops neither', { tags: 'core' }, async () => {
+  const { moves, outcomes, diary } = await replay('waves-abort', SECOND_USER, {
+    troubles: [{ what: 'abort-at-no-return', at: 'promote-database' }],
+  });
+  expect(outcomes).toEqual({ shop: ['shared failback succeeded'], blog: ['shared failback succeeded'] });
+
+  const aborted_ms = diary.find(({ text }) => text.endsWith('aborts all'))?.at_ms;
+  const noReturns_ms = Object.values(moves).map(([failback]) => parseTime_ms(failback?.noReturn?.at));
+  expect(aborted_ms).toBeGreaterThanOrEqual(Math.min(...noReturns_ms));
+  expect(aborted_ms).toBeLessThan(Math.max(...noReturns_ms) - 1000);
 });
 
 test('a declined member of a wave holds its partner until people request it again', async () => {

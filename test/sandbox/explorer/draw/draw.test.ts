@@ -123,6 +123,7 @@ test('about a tenth of the runs fail a group back by waves, with each thing that
     ['partner', 'home-lost'],
     ['partner', 'abort'],
     ['partner', 'people=abort'],
+    ['partner', 'abort-at-no-return'],
     ['partner', 'dissent=declines-preparation'],
     ['group=one-wave', 'dissent=declines-move'],
     ['partner', 'twoTeams', 'dissent=late'],
