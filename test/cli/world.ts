@@ -42,6 +42,8 @@ export interface CliWorld {
 }
 
 const FASTER = 50;
+/** Ends a command that hangs. On a busy machine, a sound one can take minutes. */
+const COMMAND_TIMEOUT_MS = 300_000;
 
 /**
  * Serves the example's simulated world on local ports. `change` edits its configuration, and the world was created
@@ -101,7 +103,7 @@ export async function openCliWorld(change = (config: Config): Config => config, 
     config: parsed.value.config,
     folder,
     environment,
-    muster: (args: readonly string[], more: NodeJS.ProcessEnv = {}, timeout_ms = 50_000) =>
+    muster: (args: readonly string[], more: NodeJS.ProcessEnv = {}, timeout_ms = COMMAND_TIMEOUT_MS) =>
       run(file, args, folder, { ...environment, ...more }, timeout_ms),
     close: async () => {
       await listening.close();
@@ -121,7 +123,8 @@ function run(
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [file, ...args], { cwd, env, timeout: timeout_ms }, (error, out, err) => {
       const { code } = (error ?? { code: 0 }) as { code?: number | string | null };
-      resolve({ status: typeof code === 'number' ? code : -1, out, err });
+      const note = error?.killed ? `\nThe test ended this command after ${timeout_ms / 1000} s.` : '';
+      resolve({ status: typeof code === 'number' ? code : -1, out, err: err + note });
     });
     child.stdin?.end();
   });

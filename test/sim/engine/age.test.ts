@@ -83,7 +83,7 @@ async function expectFewReads(story: Story): Promise<void> {
   expect(Object.entries(reads).filter(([, count]) => count === 0 || count > 75)).toEqual([]);
 }
 
-test('DynamoDB reads stay bounded as an application’s operation history grows', { timeout: 300_000 }, () =>
+test('DynamoDB reads stay bounded as an application’s operation history grows', () =>
   play(buildShape(['aurora', 'ecs', 'record', 'both']), async (story) => {
     const run = async (
       line: string,
@@ -116,5 +116,4 @@ test('DynamoDB reads stay bounded as an application’s operation history grows'
     );
     await expectFewReads(story);
     expect(await story.look('status shop details')).toContain(`\`/dr report ${drill}\``);
-  }),
-);
+  }));
