@@ -52,6 +52,8 @@ test('only the list’s button requests a wave, only once, and the group’s nam
     for (const reason of ['wave 1', 'modal:open-wave'])
       expect(await story.look(`failback all ${reason}`)).toMatch(/Failback of a group.*\[Fail back wave 1 \.\.\.]/s);
 
+    expect(await story.look('plan all')).toMatch(/^(?!.*wave 1).*shop is left out.*blog is left out/s);
+
     const [both, late] = [['U0ANA', 'U0BO'], 'U0CHEN'];
     for (const account of [...both, late]) await story.look('failback all', { account });
     await Promise.all(both.map((account) => press(story, account, WAVE_BUTTON)));

@@ -5,6 +5,7 @@ import { formatGroupText, renderGroupMessage } from '../../../../core/features/g
 import { renderGroupConfirmation } from '../../../../core/features/groups/group-modals.ts';
 import { formatMemberState } from '../../../../core/features/groups/state.ts';
 import { listQuestions } from '../../../../core/features/home-tab/questions.ts';
+import { describeProgress } from '../../../../core/features/watch/move-progress.ts';
 import { prepareWave, splitStages, WAVE_ID, type WaveWorld } from '../../../lambdas/wave-world.ts';
 
 /** Returns each button's label, and the stage that it answers. */
@@ -92,4 +93,11 @@ test('a member is said to wait for its wave only while it does', () => {
   expect(formatState()).toBe('Waiting for the rest of the wave');
   wave.note('shop', { kind: 'wave-wait-ended' });
   expect(formatState()).toBe('Preparing us-east-1');
+});
+
+test('an alert does not take a wave’s question for that of the group’s promote', () => {
+  const { members, config, now } = splitStages().view;
+  expect(members.map((member) => describeProgress(member, config, now))).toEqual(
+    Array(3).fill(expect.not.objectContaining({ group: 'all' })),
+  );
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { renderGroupStopModal } from '../../../../core/features/groups/group-modals.ts';
 import { queryGroupProgress } from '../../../../lambdas/features/groups/queries.ts';
+import { queryGroupReport } from '../../../../lambdas/features/groups/report.ts';
 import { loadGroupVoteModal, recordGroupVote } from '../../../../lambdas/features/groups/vote.ts';
 import { parseVote } from '../../../../lambdas/slack/approve/incoming.ts';
 import { parsePayloadIds } from '../../../../lambdas/slack/slack-payloads.ts';
@@ -59,6 +60,19 @@ describe('the group’s name', () => {
     expect(await watch({ operation: WAVE_ID })).toMatchObject({
       data: { operation: { id: WAVE_ID, kind: 'failback' } },
     });
+  });
+
+  test('report with the name covers all waves, and with a wave’s id only that wave', async () => {
+    const { context } = new WaveWorld({ shop: {}, blog: {} }).request();
+    const config = { ...context.config, groups: { all: [['shop', 'blog'], ['wiki']] } };
+    const listReported = async (target: object) => {
+      const { value } = await queryGroupReport({ ...context, config }, target as never)
+        [Symbol.asyncIterator]()
+        .next();
+      return value.data.applications.map(({ application }: { application: string }) => application);
+    };
+    expect(await listReported({ newestOfApp: 'all' })).toEqual(['shop', 'blog', 'wiki']);
+    expect(await listReported({ operation: WAVE_ID })).toEqual(['shop', 'blog']);
   });
 
   test('an abort with the name stops the members at both stages', async () => {
