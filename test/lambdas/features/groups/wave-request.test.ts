@@ -4,6 +4,7 @@ import { OPEN_WAVE_ACTION } from '../../../../core/features/groups/failback-list
 import { formatMemberLines } from '../../../../core/features/groups/lines.ts';
 import { loadGroupDraft } from '../../../../lambdas/features/groups/draft.ts';
 import { listGroupFailbacks } from '../../../../lambdas/features/groups/failback.ts';
+import { claimGroupOrFindRival } from '../../../../lambdas/features/groups/other-requests.ts';
 import { getShop, HOME, STANDBY } from '../../../core/fixture.ts';
 import { set } from '../../../core/locks.ts';
 import { endedPromote } from '../../../core/messages-world.ts';
@@ -153,4 +154,19 @@ describe('the members of a wave’s request', () => {
     const wave = new WaveWorld({ wiki: {} }).draft('wiki', OWN_PLANS['a rebuild']);
     expect(await load(wave)).toMatchObject({ next: '`/dr failback all` lists their own failbacks.' });
   });
+});
+
+test('of two requests at the same moment, the slower finds the faster before that has recorded its wave', async () => {
+  const wave = new WaveWorld({ shop: {}, blog: {} }).draft('shop').draft('blog');
+  const { group, ledger, members } = wave;
+  const toRivalId = (name: string): string => `failback-${name}-20261120-2314-0002`;
+  for (const name of wave.names)
+    for (const { event } of await ledger.read(ledger.op(toId(name)))) ledger.put(ledger.op(toRivalId(name)), event);
+  const data = { operation: toRivalId('shop'), by: 'bo' };
+  ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'bo', data });
+
+  const config = { ...wave.config, groups: { all: [['shop', 'blog'], ['wiki']] } };
+  const rival = await claimGroupOrFindRival({ ...wave.context, config }, { group, members } as never, members);
+  expect(rival?.id).toBe(data.operation);
+  expect(await ledger.read(ledger.app('blog'))).toEqual([]);
 });
