@@ -21,7 +21,7 @@ export const toId = (name: string): string => `failback-${name}-20261120-2314-7f
 export const WAVE_ID = toId('all');
 
 /** `wiki` has approvers of its own. */
-export const TWO_TEAMS = {
+const TWO_TEAMS = {
   shop: { approvers: ['ana', 'bo', 'chen'] },
   blog: { approvers: ['ana', 'bo', 'chen'] },
   wiki: { approvers: ['chen', 'eli', 'fay'] },

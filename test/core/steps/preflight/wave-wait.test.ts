@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { listAwaitedMembers } from '../../../core/steps/preflight/wave-wait.ts';
-import { listUnverifiedApplications } from '../../../core/steps/preflight/waves.ts';
-import { OWN_PLANS, prepareWave, toId, WaveWorld } from '../../lambdas/wave-world.ts';
-import { approvedOperation, OPERATION_ID } from '../fixture.ts';
+import { listAwaitedMembers } from '../../../../core/steps/preflight/wave-wait.ts';
+import { listUnverifiedApplications } from '../../../../core/steps/preflight/waves.ts';
+import { OWN_PLANS, prepareWave, toId, WaveWorld } from '../../../lambdas/wave-world.ts';
+import { approvedOperation, OPERATION_ID } from '../../fixture.ts';
 
 const READY = { kind: 'wave-awaited' } as const;
 const waitForPartner = (partner: string) =>
