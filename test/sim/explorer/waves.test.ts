@@ -98,3 +98,10 @@ test('partners in two teams are asked for their move together, although one team
   expect(getApproval_ms(blog) - getApproval_ms(shop)).toBeGreaterThan(10 * MINUTE_MS);
   expect(Math.abs(getAsked_ms(blog) - getAsked_ms(shop))).toBeLessThan(MINUTE_MS);
 });
+
+test('without Slack’s dialogs, partners go one by one, also on a request for the move that was repeated', async () => {
+  const { moves, outcomes } = await replay('slow', SECOND_USER, { troubles: [{ what: 'slack-slow', lasts_min: 25 }] });
+  expect(outcomes).toEqual({ shop: ['own failback succeeded'], blog: ['own failback succeeded'] });
+  for (const [failback] of Object.values(moves))
+    expect(failback?.rounds.map(({ decision }) => decision?.outcome)).toEqual(['approved', 'expired', 'approved']);
+});
