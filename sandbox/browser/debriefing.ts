@@ -89,7 +89,8 @@ export class Debriefing {
     // Without a lost region, the world's figures begin at the request or later, and users may have failed before it.
     const outage_s =
       plan.forced && lost !== undefined ? undefined : measureOngoingOutage_s(samples, zero_ms, endedAt_ms);
-    return figures(result, plan.forced, { until, whole_s, noticing_s, people_s }, outage_s);
+    const waveWait_s = measureWaveWait_s(operation);
+    return figures(result, plan.forced, { until, whole_s, noticing_s, people_s, waveWait_s }, outage_s);
   }
 }
 
@@ -100,17 +101,26 @@ function measureNoticing_s(operation: Operation, untilRequest_s: number): number
   return Math.max(0, untilRequest_s - (isArmedRequest(operation) ? 0 : outage.deciding_s));
 }
 
+/** Returns how long a failback was ready while AWS still prepared the rest of its wave. */
+function measureWaveWait_s({ notes }: Operation): number {
+  const [since, until] = ['wave-awaited', 'wave-wait-ended'].map((kind) =>
+    notes.find(({ note }) => note.kind === kind),
+  );
+  return since && until ? getElapsed_s(since.at, until.at) : 0;
+}
+
 interface Times {
   readonly until: string;
   readonly whole_s: number;
   readonly noticing_s: number;
   readonly people_s: number;
+  readonly waveWait_s: number;
 }
 
 function figures(
   { kind, home, rto_s, trueLoss_s, overhead_s, steps }: RehearsalResult,
   isForced: boolean,
-  { until, whole_s, noticing_s, people_s }: Times,
+  { until, whole_s, noticing_s, people_s, waveWait_s }: Times,
   outage_s: number | undefined,
 ): Html {
   // While the old region serves, users wait only for the move itself.
@@ -121,7 +131,7 @@ function figures(
     steps.reduce((sum, step) => (step.id === id ? sum + (step.endedAt_s ?? 0) - step.startedAt_s : sum), 0);
   const beside_s = Math.max(took_s('promote-caches'), took_s('switch-workers')) - took_s('restart-tasks');
   const beyond_s = (kind === 'promote' ? overhead_s : home?.overhead_s) ?? 0;
-  const muster_s = Math.max(0, beyond_s - Math.max(0, beside_s));
+  const muster_s = Math.max(0, beyond_s - waveWait_s - Math.max(0, beside_s));
   const parts = [
     ...(noticing_s > 0 ? [{ name: 'Noticing', color: 'dim', took_s: noticing_s, what: 'until the alert' }] : []),
     { name: 'People', color: 'gold', took_s: people_s, what: 'to request and approve' },
