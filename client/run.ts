@@ -102,7 +102,7 @@ async function submitModalAndFollow(
     );
 
     const { answer } = response;
-    if (answer === null) {
+    if (answer === null || answer.response_action === 'clear') {
       const { operation = '' } = JSON.parse(metadata) as { readonly operation?: string };
       const responseText = toTerminalText(response.said.join('\n'), false);
       // With --json and --watch, each output line must be a progress update, so show the response as text instead.

@@ -88,9 +88,11 @@ export type InboundRequest =
 
 /**
  * The answer to a `submission`, which is the body that Slack gets. `null` closes the dialog, and `update` replaces it.
+ * `clear` also closes the dialogs below it.
  */
 export type SubmissionResponse =
   | null
+  | { readonly response_action: 'clear' }
   | { readonly response_action: 'errors'; readonly errors: Readonly<Record<string, string>> }
   | { readonly response_action: 'update'; readonly view: ModalView };
 

@@ -98,6 +98,8 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     return refusal;
   });
   if (!refusals.includes(undefined)) return toError(refusals[0] ?? draftGoneRefusal);
+  // A wave's dialog lies on the group's list, which would still say that nothing has started.
+  if (isWaveRequest(draft.value.group)) return { response_action: 'clear' };
 
   // Some members may have been requested separately by other people. Offer the requester to approve those too, because
   // the whole group should move.
@@ -105,8 +107,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   const separateRequests = otherRequests.filter(
     (one) => one.request.group === undefined && isAwaitingApprovalOf(one, person.value.id, config, now),
   );
-  const mayOffer = !isWaveRequest(draft.value.group) && context.terminal === undefined;
-  return mayOffer && separateRequests.length > 0 ? join(separateRequests) : null;
+  return context.terminal === undefined && separateRequests.length > 0 ? join(separateRequests) : null;
 };
 
 /**

@@ -66,6 +66,7 @@ function logFailureAndGetEffect(error: unknown): CallEffect {
 function isSubmissionResponse(value: unknown): value is SubmissionResponse {
   if (value === null) return true;
   if (typeof value !== 'object' || !('response_action' in value)) return false;
+  if (value.response_action === 'clear') return true;
   if (value.response_action === 'update') {
     return 'view' in value && typeof value.view === 'object' && value.view !== null;
   }

@@ -18,6 +18,7 @@ test('approvers without Slack bring a wave home by its id, and each screen says 
     await story.world.person('U0ANA').click('Fail back wave 1 ...');
     await story.wait(0.4);
     await story.submit();
+    expect(story.world.slack.workspace.views.top('U0ANA'), 'the outdated list closes too').toBeUndefined();
     await story.wait(0.3);
     const id = story.listOperations().at(-1)?.request.group?.id;
 
