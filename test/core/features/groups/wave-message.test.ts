@@ -101,3 +101,16 @@ test('an alert does not take a wave’s question for that of the group’s promo
     Array(3).fill(expect.not.objectContaining({ group: 'all' })),
   );
 });
+
+test('a wave that ends because home is lost does not advise another failback', () => {
+  const wave = prepareWave({ shop: {}, blog: {} });
+  for (const name of ['shop', 'blog']) wave.put(name, 'operation-ended', { outcome: 'failed', why: 'a test' });
+  expect(formatGroupText(wave.view)).toContain('/dr failback all');
+
+  const lost = prepareWave({ shop: {}, blog: {} }).put('blog', 'region-observed', {
+    region: 'us-east-1',
+    isLost: true,
+  });
+  for (const name of ['shop', 'blog']) lost.put(name, 'operation-ended', { outcome: 'failed', why: 'a test' });
+  expect(formatGroupText(lost.view)).not.toContain('/dr failback all');
+});
