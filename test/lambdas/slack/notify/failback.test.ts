@@ -41,6 +41,6 @@ test.each([
     expect(world.replies().filter(({ text }) => text.includes('until you move it home'))).toHaveLength(count);
     const members = [{ application: 'shop', wave: 1, operation: OPERATION_ID }];
     await world.drawGroup({ id: 'promote-all-20261120-2314-7f3a', name: 'all', members, leftOut: [] });
-    expect(world.replies().filter(({ text }) => text.includes('until you move each home'))).toHaveLength(count);
+    expect(world.replies().filter(({ text }) => text.includes('until you move them home'))).toHaveLength(count);
   },
 );
