@@ -4,7 +4,11 @@ import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolat
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { getShopScenario } from '../sim/both-regions.ts';
 import { BLOG_DRILL_SCENARIO } from './blog-drill-scenario.ts';
-import { READINESS_OF_CONTROLS_SCENARIO, READINESS_SCENARIO } from './readiness-scenario.ts';
+import {
+  READINESS_AFTER_ROTATION_SCENARIO,
+  READINESS_OF_CONTROLS_SCENARIO,
+  READINESS_SCENARIO,
+} from './readiness-scenario.ts';
 import { PIN_REMINDER_SCENARIO, REMINDERS_SCENARIO } from './reminders-scenario.ts';
 import { SELF_TEST_SCENARIO } from './self-test-scenario.ts';
 import { READINESS_OF_SWITCHES_SCENARIOS } from './switch-readiness-scenarios.ts';
@@ -34,6 +38,7 @@ export const UNPLAYED_SCENARIOS: readonly Scenario[] = [
   BLOG_DRILL_SCENARIO,
   READINESS_SCENARIO,
   READINESS_OF_CONTROLS_SCENARIO,
+  READINESS_AFTER_ROTATION_SCENARIO,
   ...READINESS_OF_SWITCHES_SCENARIOS,
   REMINDERS_SCENARIO,
   PIN_REMINDER_SCENARIO,

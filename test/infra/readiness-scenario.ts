@@ -1,9 +1,10 @@
 import type { Config, ServiceConfig } from '../../core/base/config/schema.ts';
-import { STANDBY } from '../../sandbox/rehearsal/actions.ts';
+import { HOME, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
 import { CACHES, changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
+import { planned } from '../../sandbox/rehearsal/scenarios/basic.ts';
 import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { WORKERS } from '../../sandbox/rehearsal/scenarios/workers.ts';
 import { KEY_ID } from '../../sandbox/world/seed-databases.ts';
@@ -56,6 +57,28 @@ export const READINESS_OF_CONTROLS_SCENARIO: Scenario = {
       family: 'blog-blog',
       cpu: '256',
       containerDefinitions: [{ name: 'blog', image: 'blog:1', essential: true, environment }],
+    });
+    await world.lambda.invoke(STANDBY, 'muster-readiness', {});
+  },
+};
+
+/** Readiness lists a secret's versions only while the writer is in the standby. */
+export const READINESS_AFTER_ROTATION_SCENARIO: Scenario = {
+  name: 'readiness-after-rotation',
+  says: 'Home rotates a password after a promote, and Muster looks whether new tasks would be locked out.',
+  application: 'shop',
+  people: async (world, script) => {
+    await planned.people(world, script);
+    await watchFor(world, 'the end of the promote', () => runningOperation(world) === undefined);
+
+    const { ecs, secrets } = world.services;
+    const { arn } = secrets.createSecret({ name: 'database', region: HOME, value: 'old', replicas: [STANDBY] });
+    secrets.rotate(HOME, 'database', 'new');
+    const password = { name: 'PASSWORD', valueFrom: arn.replace(HOME, STANDBY) };
+    ecs.seedTaskDefinition(STANDBY, {
+      family: 'shop-web',
+      cpu: '256',
+      containerDefinitions: [{ name: 'web', image: 'web:1', essential: true, secrets: [password] }],
     });
     await world.lambda.invoke(STANDBY, 'muster-readiness', {});
   },
