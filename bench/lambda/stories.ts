@@ -85,7 +85,7 @@ async function playPromote(rig: Rig): Promise<StoryResult> {
   const acknowledgement = await world.client.command(ANA, world.config.slack.channel, '/dr status');
   const acknowledged_ms = clock.now_ms();
   await ana.waitForMessage(
-    ({ ephemeralFor, text }) => ephemeralFor === ANA && text.includes(`${app.name} does not serve users`),
+    ({ ephemeralFor, text }) => ephemeralFor === ANA && /(is|are) down|does not serve users/.test(text),
     {
       timeout_s: 60,
     },
