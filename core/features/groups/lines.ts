@@ -26,7 +26,7 @@ import { formatPlainSummary } from '../../slack/messages/root.ts';
 import { getApprovalStage } from '../../slack/messages/stage.ts';
 import { canFailbackWait } from '../../steps/diagnosis/waiting-failback.ts';
 import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
-import { areUsersAffected } from '../../steps/preflight/wave-wait.ts';
+import { mayFailbackBeUrgent } from '../../steps/preflight/wave-wait.ts';
 
 /** The data for one application's line in a group's message or dialog. */
 export type MemberPlan = Pick<PlanChoice, 'plan' | 'facts'> & {
@@ -89,7 +89,7 @@ export const formatOwnMoveAdvice = ({ application, kind }: Plan): string =>
 function findOwnFailbackReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'facts'>): string | undefined {
   if (getRebuild(plan) !== undefined) return `Its database in ${plan.to} must be created again.`;
   if (needsOwnFailback(plan)) return 'Its move may lose data.';
-  return areUsersAffected(facts.users) ? 'Not all of its users are served.' : undefined;
+  return mayFailbackBeUrgent(facts.users) ? 'Not all of its users are served.' : undefined;
 }
 
 /** Returns why a plan must be approved separately from its group, or undefined if the group's approval can cover it. */

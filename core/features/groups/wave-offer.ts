@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { mayMove } from '../../base/mode.ts';
 import { listDirectPartners } from '../../engine/groups/partners.ts';
 import { pickByMove } from '../../plan/assessment/next-move.ts';
-import { areUsersAffected } from '../../steps/preflight/wave-wait.ts';
+import { mayFailbackBeUrgent } from '../../steps/preflight/wave-wait.ts';
 import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
 import type { FailbackEntry, WaveOffer } from './failback-list.ts';
 import { findHeldMembers } from './shared-databases.ts';
@@ -15,7 +15,7 @@ export const pickLargestHome = <Member>(members: readonly Member[], getHome: (me
 const canJoinWave = ({ app, followUps, locks, users }: ApplicationOverview): boolean =>
   mayMove(app) &&
   locks.length === 0 &&
-  !areUsersAffected(users) &&
+  !mayFailbackBeUrgent(users) &&
   followUps.every((followUp) => followUp.kind !== 'standby' || followUp.reprotectCommand === undefined);
 
 /** Returns the offer for the first wave that is not home, or undefined if fewer than two of its members can go. Pure. */

@@ -10,7 +10,7 @@ import { diagnoseLatestUsers } from '../diagnosis/doubts.ts';
 const MAX_READY_WAIT_MINUTES = 10;
 
 /** Returns whether a failback may be urgent, and so must not wait for other applications. */
-export const areUsersAffected = (users: UsersObserved | undefined): boolean =>
+export const mayFailbackBeUrgent = (users: UsersObserved | undefined): boolean =>
   ['down', 'suspect'].includes(classifyUsers(users));
 
 /** Returns when the member was ready to ask for the move, if it had to wait for others. */
@@ -44,7 +44,7 @@ export function listAwaitedMembers(ready: Operation, members: readonly Operation
   const isOverdue = secondsSince(readyAt, now_ms) >= 60 * MAX_READY_WAIT_MINUTES;
   // The first member that stops waiting takes the other ready ones along.
   const isMoveAsked = readyAt !== undefined && members.some((one) => (findStageAskedAt(one, 'move') ?? '') > readyAt);
-  if (isOverdue || isMoveAsked || areUsersAffected(diagnoseLatestUsers(ready))) return [];
+  if (isOverdue || isMoveAsked || mayFailbackBeUrgent(diagnoseLatestUsers(ready))) return [];
 
   return members.filter((one) => one.id !== ready.id && willBeReady(one, members)).map((one) => one.application);
 }
