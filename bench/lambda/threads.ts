@@ -1,11 +1,14 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 
-const statLine = Buffer.alloc(48);
+const lineStart = Buffer.alloc(48);
 
-/** Reads the states of a process's threads. One that waits for input is asleep, and one that waits for a core is not. */
+/**
+ * Reads the states of a process's threads. One that waits for input is asleep. One that waits for a core is not, and
+ * neither is one in `nanosleep`, which continues by itself. Node pauses like that in some cold starts.
+ */
 export class Threads {
   readonly #getPid: () => number | undefined;
-  readonly #statFiles = new Map<string, number>();
+  readonly #files = new Map<string, number>();
 
   constructor(getPid: () => number | undefined) {
     this.#getPid = getPid;
@@ -21,19 +24,23 @@ export class Threads {
   }
 
   close(): void {
-    for (const file of this.#statFiles.values()) closeSync(file);
+    for (const file of this.#files.values()) closeSync(file);
   }
 
   #isAsleep(id: string): boolean {
     try {
-      const file = this.#statFiles.get(id) ?? openSync(`/proc/${this.#getPid()}/task/${id}/stat`, 'r');
-      this.#statFiles.set(id, file);
-      readSync(file, statLine, 0, statLine.length, 0);
-      return statLine.includes(') S ');
+      // `wchan` names the kernel's function in which a thread waits.
+      return this.#read(`${id}/stat`).includes(') S ') && !this.#read(`${id}/wchan`).includes('nanosleep');
     } catch (error) {
       const hasEnded = ['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '');
       if (hasEnded) return false;
       throw error;
     }
+  }
+
+  #read(path: string): string {
+    const file = this.#files.get(path) ?? openSync(`/proc/${this.#getPid()}/task/${path}`, 'r');
+    this.#files.set(path, file);
+    return lineStart.toString('latin1', 0, readSync(file, lineStart, 0, lineStart.length, 0));
   }
 }
