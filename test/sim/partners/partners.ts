@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
+import { servesBoth } from '../../../core/base/config/serves.ts';
 import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
@@ -186,7 +187,8 @@ export class Partners {
     await this.waitUntil(() => applications.every(({ name }) => this.getMove(name).ended), 20);
     for (const app of applications) {
       expect(this.getMove(app.name).ended?.outcome).toBe('succeeded');
-      expect(this.story.readUsers(app)).toEqual([`${region} ok>${region}`]);
+      const servingRegions = region === HOME && servesBoth(app.config) ? [HOME, STANDBY] : [region];
+      expect(this.story.readUsers(app)).toEqual(servingRegions.map((serving) => `${serving} ok>${region}`));
     }
   }
 
