@@ -1,11 +1,12 @@
+import type { GroupMoveKind } from '../../../core/engine/groups/group-request.ts';
 import { logError } from '../../base/log.ts';
 import { sleep, startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 
 /**
- * Starting four plans a second stays within AWS's rate limits (core/engine/runner/pace.ts). Throttled calls could give a wrong
- * verdict on home's health.
+ * Starting plans at these intervals stays within AWS's rate limits (core/engine/runner/pace.ts). Throttled calls could give
+ * a wrong verdict on home's health. A failback's plan reads more of home: it makes about 11 calls to RDS there.
  */
-const START_INTERVAL_MS = 250;
+const START_INTERVALS_MS: Readonly<Record<GroupMoveKind, number>> = { promote: 250, failback: 600 };
 /** Leaves a margin within the 60 s timeout of the `command` function. */
 const TOTAL_TIMEOUT_MS = 45_000;
 
@@ -14,13 +15,17 @@ const TOTAL_TIMEOUT_MS = 45_000;
  * not delay the others.
  */
 export function observeStaggered<Entry, T>(
+  kind: GroupMoveKind,
   entries: readonly Entry[],
   observe: (entry: Entry) => Promise<T>,
 ): Promise<readonly (T | undefined)[]> {
   const waitBudget = startWaitBudget(TOTAL_TIMEOUT_MS);
   return Promise.all(
     entries.map(async (entry, index) => {
-      await sleep(index * START_INTERVAL_MS);
+      const delay_ms = index * START_INTERVALS_MS[kind];
+      if (delay_ms >= TOTAL_TIMEOUT_MS) return undefined;
+
+      await sleep(delay_ms);
       const pending = observe(entry).catch((error: unknown) => void logError(`not planned: ${String(error)}`));
       return withWaitBudget(waitBudget, pending, undefined);
     }),

@@ -67,7 +67,7 @@ export async function refuseUnknownRequest({ config, ledger }: QueryContext, nam
 /** Returns what `/dr promote GROUP` would show now. The data has the whole plan of each application. */
 export const queryGroupPlan: Query<'plan'> = async function* (context, { application: name }) {
   const entries = listGroupMembers(context.config, name);
-  const previews = await observeStaggered(entries, ({ application }) => {
+  const previews = await observeStaggered('promote', entries, ({ application }) => {
     const app = context.config.applications[application];
     return Promise.all([previewPromote(context, application), app && readReadinessNotice(context, application, app)]);
   });
