@@ -2,7 +2,7 @@ import { mayShareUsers } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { LastWriter, UsersStayed } from '../base/last-writer.ts';
 import { formatBothWritten } from '../data/standby-writes.ts';
-import { type Checks, doChecksPass, formatChecks, getChecks } from './health/checks.ts';
+import { formatFailingHome } from './failing-home.ts';
 import { isStandbyEmpty } from './placement/empty-standby.ts';
 import { getRegionPlacement, type Placement } from './placement/placement.ts';
 import type { Topology } from './placement/topology.ts';
@@ -70,16 +70,6 @@ export const findNewWriteRisk = (
   now: LastWriter | undefined,
 ): string | undefined =>
   approved?.usersStayed?.writeRisk === undefined ? formatBothWritten(regions, now?.usersStayed) : undefined;
-
-/** Returns home's checks if it fails too many. Undefined if none passes and the failback has yet to open it. */
-export function findFailingHomeChecks(home: string, placement: Placement, isOpen: boolean): Checks | undefined {
-  const { frontDoor } = getRegionPlacement(placement, home);
-  const checks = frontDoor.known ? getChecks(frontDoor.value) : undefined;
-  return checks && !doChecksPass(checks) && (isOpen || checks.ok > 0) ? checks : undefined;
-}
-
-export const formatFailingHome = (home: string, checks: Checks): string =>
-  `Users move to ${home}, where only ${formatChecks(checks)}`;
 
 /** Returns what a new plan with `keep` knows, and approvers of the earlier one must read. Undefined if nothing. */
 export function findKeepChange(regions: Regions, approved: PlanFacts, now: PlanFacts): string | undefined {

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
+import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { releaseImage } from '../../../sandbox/world/releases.ts';
 import { playListedScenario } from '../runs.ts';
@@ -49,6 +51,35 @@ test('a dead address refuses the failback, and a release during its first stage 
     expect(story.readSlack(asked_ms)).toContain('another image');
     expect(story.readSlack(asked_ms)).not.toMatch(/(home|us-east-2) is ready/i);
     expect(story.readUsers()).toEqual(['us-east-2 ok>us-east-2']);
+  });
+  expect(failures).toEqual([]);
+});
+
+test.each([0.6, 0.9])('a failback does not call home ready if a share of %d of its checks fail', async (share) => {
+  const failures = await tellStory(buildShape(['aurora', 'ecs', 'stop']), async (story) => {
+    await story.run('promote shop');
+    await story.begin('home-fails', failApplication('home', { status: 503, share }));
+    await story.ask('failback shop');
+    await story.attendUntil(({ rounds }) => rounds.length === 2);
+    await story.wait(0.3);
+    expect(story.readSlack()).toMatch(/us-east-2, where only \d of 10 checks pass.*\n.*Stage 2/);
+    expect(story.readSlack()).not.toMatch(/(home|us-east-2) is ready/);
+  });
+  expect(failures).toEqual([]);
+});
+
+test('a home whose health needs the writer fails every check, and is still ready', async () => {
+  const config = changeShop(buildShape(['aurora-cluster', 'ecs', 'stop']), (shop) => ({
+    ...shop,
+    verify: { ...shop.verify, needsWriter: true },
+  }));
+  const failures = await tellStory(config, async (story) => {
+    await story.run('promote shop');
+    await story.ask('failback shop');
+    await story.attendUntil(({ rounds }) => rounds.length === 2);
+    await story.wait(0.3);
+    expect(story.readSlack()).toContain('us-east-2.elb.amazonaws.com: failing (HTTP 503)');
+    expect(story.readSlack()).toContain('us-east-2 is ready');
   });
   expect(failures).toEqual([]);
 });
