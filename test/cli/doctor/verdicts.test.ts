@@ -1,0 +1,23 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { judgeApplications } from '../../../cli/doctor/verdicts.ts';
+import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import { buildTestConfig, HOME, STANDBY, START_TIME } from '../../core/fixture.ts';
+
+vi.mock('../../../lambdas/engine/verdict-records.ts', () => ({
+  createVerdictReader: () => async (name: string) => {
+    await new Promise((resolve) => setTimeout(resolve, name === 'shop' ? 1000 : 61_000));
+    return { readiness: EMPTY_READINESS };
+  },
+}));
+
+beforeEach(() => void vi.useFakeTimers({ now: new Date(START_TIME) }));
+afterEach(() => void vi.useRealTimers());
+
+test('applications whose records arrive in different minutes get the same advice, so that it is printed once', async () => {
+  const pending = judgeApplications(buildTestConfig(), { prefix: 'muster', region: STANDBY, homeRegions: [HOME] });
+  await vi.runAllTimersAsync();
+
+  const waits = (await pending).findings.filter(({ what }) => what === 'the hourly checks have not run yet');
+  expect(waits.map(({ area }) => area)).toEqual(['application shop', 'application blog']);
+  expect(waits[0]?.todo).toBe(waits[1]?.todo);
+});
