@@ -113,3 +113,18 @@ test.each<[string, ShapeWord, Answers, string[]]>([
   });
   expect(findings.map(({ check, state }) => `${check} ${state}`)).toEqual(expected);
 });
+
+test.each([
+  ['alive', true],
+  ['unknown', true],
+  ['targets', undefined],
+  ['front', undefined],
+] as const)(
+  'behind a closed load balancer, home is in doubt unless its application was seen: %s',
+  (closed, isInDoubt) => {
+    const { home } = buildFailbackTopology();
+    const probes = home.probes.map((probe) => (probe.part === 'frontDoor' ? { ...probe, closed } : probe));
+    const { facts } = buildFailbackPlanAndFacts({ home: { ...home, probes } });
+    expect(facts.isHomeInDoubt).toBe(isInDoubt);
+  },
+);
