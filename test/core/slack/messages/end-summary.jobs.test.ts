@@ -61,7 +61,9 @@ test.each([
 
   for (const view of Object.values(views)) {
     expect(view).toContain(text);
-    expect(view).not.toMatch(/Nothing else is needed|writes lost:\*? none(?!, but jobs may be left in us-east-1)/i);
+    expect(view).not.toMatch(
+      /Muster knows of nothing else to do|writes lost:\*? none(?!, but jobs may be left in us-east-1)/i,
+    );
   }
 });
 
@@ -70,7 +72,7 @@ test('once jobs have followed, every view says how many', () => {
 
   for (const view of Object.values(views))
     expect(view).toContain('12 have followed to us-west-2, and none waited in us-east-1 at 2026-11-20 23:21:30 UTC.');
-  expect(views.slack).toMatch(/\*Writes lost:\* none\.\n.*Nothing else is needed now/s);
+  expect(views.slack).toMatch(/\*Writes lost:\* none\.\n.*Muster knows of nothing else to do/s);
 });
 
 test('a group adds up its jobs, for each home region', () => {
