@@ -113,26 +113,52 @@ test.each<[Act[], boolean]>([
   expect(findings[0]?.fix.includes('update-secret-version-stage --region us-east-1')).toBe(isOffered);
 });
 
-test('no other finding advises a deployment in the standby, not even one that is carried over', () =>
-  play(['lose digest', 'rotate', 'move', 'rotate'], async (context) => {
+const countDeployments = ({ findings }: Readiness): number =>
+  findings.filter(({ fix }) => /update-service --region us-west-2/.test(fix)).length;
+
+test.each<[string, Change, string[], Act[]?]>([
+  ['home is lost', loseHome, ['fail', 'rotated', 'rotates']],
+  ['ECR does not answer', failReads(/^ecr:/), ['fail', 'unknown', 'lockout']],
+  ['home is lost after the rotation was cancelled', loseHome, ['fail', 'rotates'], ['cancel']],
+  ['the versions of a cancelled rotation are unread', failReads(/VersionIds/), ['fail', 'undated'], ['cancel']],
+])('no finding advises a deployment in the standby, not even one that is carried over: %s', (_, change, kinds, more) =>
+  play(['lose digest', 'rotate', 'move', 'rotate', ...(more ?? [])], async (context) => {
     const before = await check({ ...context, isIntendedInStandby: false, lastWriter: undefined });
-    const countDeployments = ({ findings }: Readiness) =>
-      findings.filter(({ fix }) => /update-service --region us-west-2/.test(fix)).length;
     expect(countDeployments(before)).toBeGreaterThanOrEqual(2);
 
-    const after = await check(failReads(/^ecr:/)(context), before);
-    expect(listKinds(after)).toEqual(expect.arrayContaining(['fail', 'unknown', 'lockout']));
+    const after = await check(change(context), before);
     expect(countDeployments(after)).toBe(0);
+    expect(listKinds(after)).toEqual(expect.arrayContaining(kinds));
+  }),
+);
+
+// People read a stored fix for an hour. In that time home can rotate the password, and then be lost.
+test.each<[Act[], boolean]>([
+  [['schedule', 'move'], false],
+  [['schedule', 'move', 'cancel'], true],
+  [['move'], true],
+  [['schedule'], true],
+])('after %s, a deployment is advised: %s', async (acts, isAdvised) => {
+  expect(countDeployments(await play(['lose digest', ...acts], check)) > 0).toBe(isAdvised);
+});
+
+test('the advice returns when home answers again, and shows that it has not rotated in the stay', () =>
+  play(['lose digest', 'rotate', 'move', 'cancel'], async (context) => {
+    const blind = await check(loseHome(context));
+    expect(countDeployments(blind)).toBe(0);
+    expect(countDeployments(await check(context, blind))).toBe(2);
   }));
 
 test.each<[string, (context: CheckContext) => Promise<unknown>]>([
   ['doctor', (context) => runDoctorChecks('shop', context)],
   ['the audit', (context) => runAuditChecks(context, { skippedChecks: [] })],
-])('%s withholds that deployment too', (_, run) =>
+])('%s withholds that deployment too, also while home is lost', (_, run) =>
   play(['lose digest', 'move', 'rotate'], async (context) => {
-    const text = JSON.stringify(await run(context));
-    expect(text).toContain('change nothing yet');
-    expect(text).not.toMatch(/update-service --region us-west-2[^"]*--force-new-deployment/);
+    for (const seen of [context, loseHome(context)]) {
+      const text = JSON.stringify(await run(seen));
+      expect(text).toContain('change nothing yet');
+      expect(text).not.toMatch(/update-service --region us-west-2[^"]*--force-new-deployment/);
+    }
   }),
 );
 
