@@ -1,4 +1,5 @@
 import { mayMove } from '../../base/mode.ts';
+import { areWritesUnwatched, pickServedWords } from '../../plan/untried-writes.ts';
 import type { BoardEntry } from './entry.ts';
 import { type BoardState, isQuiet } from './states.ts';
 
@@ -37,9 +38,10 @@ export function formatBoardVerdict(entries: readonly BoardEntry[], groupName: st
   }
 
   const isReady = runningCount === 0 && entries.every(({ app }) => mayMove(app));
+  const { serve, serves } = pickServedWords(entries.some(({ app }) => areWritesUnwatched(app)));
   if (total === 1)
-    return `${prefix}${entries[0]?.application} serves users${openCount > 0 ? ', but needs a look' : isReady ? ' and is ready' : ''}`;
-  const served = `${prefix}${total === 2 ? 'Both' : `All ${total}`} serve users`;
+    return `${prefix}${entries[0]?.application} ${serves}${openCount > 0 ? ', but needs a look' : isReady ? ' and is ready' : ''}`;
+  const served = `${prefix}${total === 2 ? 'Both' : `All ${total}`} ${serve}`;
   if (openCount === total) return `${served}, but need a look`;
   if (openCount > 0) return `${served}, but ${openCount} ${openCount === 1 ? 'needs' : 'need'} a look`;
   return isReady ? `${served} and are ready` : served;

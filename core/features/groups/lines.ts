@@ -21,6 +21,7 @@ import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { ROLLBACK_ADVICE } from '../../plan/placement/rollback-advice.ts';
 import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
+import { areWritesUntried, pickServedWords } from '../../plan/untried-writes.ts';
 import { formatDecisionWarnings, listCutWarnings, WHOLE_WARNINGS_HEADING } from '../../slack/messages/decision.ts';
 import { listCurrentRollbackAdvice } from '../../slack/messages/partial-outage.ts';
 import { formatPlainSummary } from '../../slack/messages/root.ts';
@@ -65,15 +66,19 @@ export function listStageLines(members: readonly Operation[]): readonly string[]
 export const hasMemberRecovered = (member: Operation): boolean =>
   findHomeRecovery(withPendingPlan(member)) !== undefined;
 
-export const RECOVERED_LABEL = ':warning: *Serving users again:*';
+const formatRecoveredLabel = (isUntried: boolean): string => `:warning: *${pickServedWords(isUntried).serving} again:*`;
+
+export const RECOVERED_LABELS: readonly string[] = [false, true].map(formatRecoveredLabel);
 
 /** Returns a line that names the members whose outage has ended. The others may need them to move, so it gives no advice. */
 export function listRecoveryLines(members: readonly Operation[]): readonly string[] {
-  const names = members
-    .filter(hasMemberRecovered)
-    .map((member) => `${member.application}${hasFurtherEntrances(member) ? ' (main entrance)' : ''}`);
+  const recovered = members.filter(hasMemberRecovered);
+  const label = formatRecoveredLabel(recovered.some((member) => areWritesUntried(getApprovedApp(member))));
+  const names = recovered.map(
+    (member) => `${member.application}${hasFurtherEntrances(member) ? ' (main entrance)' : ''}`,
+  );
   const shownCount = names.slice(0, 3).join().length > 40 ? 1 : 3;
-  return names.length === 0 ? [] : [`${RECOVERED_LABEL} ${formatList(names, shownCount)}.`];
+  return names.length === 0 ? [] : [`${label} ${formatList(names, shownCount)}.`];
 }
 
 /** Returns the advice to roll back once, with the names of the members that it concerns. */

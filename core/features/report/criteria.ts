@@ -7,6 +7,7 @@ import type { Operation } from '../../engine/operation.ts';
 import type { Outage, Report } from '../../engine/report.ts';
 import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
+import { areWritesUntried } from '../../plan/untried-writes.ts';
 import { formatOutageSentence } from '../../slack/messages/measured.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { describeFailedPages } from '../../steps/verify/failed-pages.ts';
@@ -111,8 +112,10 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   const { recoveryTarget_s, lossTarget_s } = getRecoveryTargets(app);
   const verifyStep = steps.get('verify');
   const shortfall = verifyStep?.outcome === 'done' ? describeFailedPages(operation) : verifyStep?.outcome;
+  // A missed criterion keeps its name, because the hash of a report covers the finding that quotes it.
+  const isOnlyHealthy = areWritesUntried(app) && shortfall === undefined;
   const verifyCriterion: ReportCriterion = {
-    name: 'Served and verified from outside',
+    name: isOnlyHealthy ? 'Passes its health check from outside' : 'Served and verified from outside',
     target: 'yes',
     how: verifyStep?.detail ?? '',
     ...(verifyStep?.outcome === undefined
@@ -134,18 +137,20 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
     ),
     evaluateLossCriterion(lossTarget_s, loss, ended?.report),
     verifyCriterion,
-    ...listIsolationCriteria(operation),
+    ...listIsolationCriteria(operation, app),
   ];
 }
 
-function listIsolationCriteria(operation: Operation): readonly ReportCriterion[] {
+function listIsolationCriteria(operation: Operation, app: ApplicationConfig | undefined): readonly ReportCriterion[] {
   const { result, detail: how = '' } = findIsolationResult(operation) ?? {};
   const [metFields, missedFields] = [
     { measured: 'yes', verdict: 'met' },
     { measured: `no (${how})`, verdict: 'missed' },
   ] as const;
   const fieldsByResult = { passed: metFields, stopped: missedFields, 'not-measured': NOT_MEASURED };
-  return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...fieldsByResult[result] }];
+  const isOnlyHealthy = areWritesUntried(app) && result !== 'stopped';
+  const name = isOnlyHealthy ? 'Passes its health check without home' : 'Served without home';
+  return result === undefined ? [] : [{ name, target: 'yes', how, ...fieldsByResult[result] }];
 }
 
 /** Evaluates the RPO target. It never counts as met if a store was not measured, because that store may have lost more. */

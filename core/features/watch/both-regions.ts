@@ -8,6 +8,7 @@ import { areChecksMixed, getChecks } from '../../plan/health/checks.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { canWriteIfRoutedTo, getRegionPlacement } from '../../plan/placement/placement.ts';
 import { listRegionProbes } from '../../plan/placement/users.ts';
+import { getServedWords } from '../../plan/untried-writes.ts';
 
 /** One of two serving regions fails, and the other could take its users. */
 export interface FailingRegion {
@@ -70,10 +71,11 @@ export const formatTakeOutCommand = (name: string, { region }: Pick<FailingRegio
 /** Formats a headline such as `*cart fails in us-west-2* since 03:10. us-east-2 runs 6 of the 12 tasks needed.` */
 export function formatFailingRegion(
   name: string,
+  app: ApplicationConfig,
   { region, otherRegion, isServing, capacity }: FailingRegion,
   sinceText: string,
 ): string {
-  if (isServing) return `*${name} serves users, but part of ${region} fails* since ${sinceText}.`;
+  if (isServing) return `*${name} ${getServedWords(app).serves}, but part of ${region} fails* since ${sinceText}.`;
   const capacityText =
     capacity === undefined
       ? `${otherRegion} works.`

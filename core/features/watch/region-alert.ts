@@ -19,6 +19,7 @@ import {
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { toMessage } from '../../engine/format/message.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
+import { getServedWords } from '../../plan/untried-writes.ts';
 import { withPageFailure } from '../../slack/messages/page-failure.ts';
 import { getAlertAdvice, listAdviceLines } from './advice.ts';
 import { type AlertMember, type AlertRef, getFailingRegion } from './alert-members.ts';
@@ -138,21 +139,22 @@ function formatHeadline(members: Row, first: AlertMember): string {
   return since === undefined ? `*${title}.*` : `*${title},* first seen${formatTime('at')}.`;
 }
 
-function formatState({ event }: AlertMember): string {
+function formatState({ app, event }: AlertMember): string {
   if (!('service' in event)) return 'Reported';
   const { service, users, movedTo, isPartial, failingRegion } = event;
   if (movedTo !== undefined) return `Moved to ${movedTo}`;
   if (event.idleStandby !== undefined && !isOutageUpdate(event))
     return 'Users are in the standby, which lacks capacity';
-  if (service === 'served' && event.isDataDisputed && !users?.isNameClosed) return 'Serving users';
-  if (service === 'served') return users?.isNameClosed ? 'No more fault seen' : 'Healthy again';
+  const { healthyLabel, serving } = getServedWords(app);
+  if (service === 'served' && event.isDataDisputed && !users?.isNameClosed) return serving;
+  if (service === 'served') return users?.isNameClosed ? 'No more fault seen' : `${healthyLabel} again`;
   if (isAboutRights(event)) return 'Muster lacks rights';
   if (failingRegion !== undefined && !failingRegion.isServing) return `Failing in ${failingRegion.region}`;
   if (isPartial) return 'Failing for some users';
   if (service === 'not-served') return users?.isNameClosed ? 'Down, as far as AWS’s APIs tell' : 'Down';
   return users?.isNameClosed || users?.writeDoubt !== undefined
     ? 'Muster cannot tell whether users can write'
-    : 'Serving users, but a part fails';
+    : `${serving}, but a part fails`;
 }
 
 /**

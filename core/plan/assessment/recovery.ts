@@ -1,22 +1,28 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Topology } from '../placement/topology.ts';
 import { isMoveFromHome, type PlanFacts, type PlanWithFacts } from '../plan.ts';
+import { getServedWords } from '../untried-writes.ts';
 import { NO_FINDINGS, type WatchFindings } from './watch-findings.ts';
 
 /** Returns the evidence that home works, as a clause, or undefined if it does not work. Its APIs may still fail. */
 export function describeRecovery(
   home: string,
   { users, verdict }: Pick<PlanFacts, 'users' | 'verdict'>,
+  app: ApplicationConfig | undefined,
 ): string | undefined {
   if (users?.failedPages !== undefined) return undefined;
 
   const isHomeUsed = users?.regions.includes(home) === true;
   if (isHomeUsed && users.canWrite === 'all')
-    return `${home} ${users.writeWarning === undefined ? 'serves users' : 'passes its checks'} again`;
+    return `${home} ${users.writeWarning === undefined ? getServedWords(app).serves : 'passes its checks'} again`;
   // An open alert turns a check that passed into `unknown`, and keeps its regions (watch-findings.ts).
   return verdict === 'healthy' || (isHomeUsed && users.canWrite === 'unknown')
     ? `${home} passes its checks again`
     : undefined;
 }
+
+export const hasRecovered = (home: string, facts: Pick<PlanFacts, 'users' | 'verdict'>): boolean =>
+  describeRecovery(home, facts, undefined) !== undefined;
 
 export const withFailedPages = <Facts extends Pick<PlanFacts, 'users'>>(
   facts: Facts,
@@ -32,7 +38,7 @@ export function isRecoveryNews(rounds: readonly PlanWithFacts[]): boolean {
   if (plan === undefined || !plan.forced || !isMoveFromHome(plan) || plan.database.method === 'adopt') return false;
   return rounds
     .slice(rounds.findIndex((round) => round.plan.forced))
-    .every(({ facts }) => describeRecovery(plan.from, facts) === undefined);
+    .every(({ facts }) => !hasRecovered(plan.from, facts));
 }
 
 /**

@@ -1,8 +1,9 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { ok } from '../../base/result.ts';
 import type { MethodChoice } from '../../data/database-plan.ts';
 import { canLoseData } from '../approval.ts';
 import type { Plan, PlanFacts, PlanResult, PlanWithFacts } from '../plan.ts';
-import { describeRecovery } from './recovery.ts';
+import { describeRecovery, hasRecovered } from './recovery.ts';
 
 /** What a new approval round takes over from the earlier ones. */
 export interface RenewedRequest {
@@ -43,9 +44,14 @@ export function planRenewal(request: RenewedRequest, planMethod: (choice: Method
  * Returns why people are asked again. If a forced move has become a planned one, that is home's recovery, because
  * `trigger` may speak of a loss that the new plan does not have. Pure.
  */
-export function explainRenewal(previous: Plan, { facts, plan }: PlanWithFacts, trigger: string): string {
+export function explainRenewal(
+  previous: Plan,
+  { facts, plan }: PlanWithFacts,
+  trigger: string,
+  app: ApplicationConfig | undefined,
+): string {
   if (!previous.forced || plan.forced || hasWriterChanged(previous, plan)) return trigger;
-  return describeRecovery(plan.from, facts) ?? `${plan.from} can make a planned move now`;
+  return describeRecovery(plan.from, facts, app) ?? `${plan.from} can make a planned move now`;
 }
 
 const hasWriterChanged = (previous: Plan, { database }: Plan): boolean =>
@@ -59,9 +65,7 @@ function hasHomeRecovered({ isFenced, rounds }: RenewedRequest, { facts, plan }:
   if (isNew(({ verdict }) => verdict === 'healthy')) return true;
   if (facts.assessment?.objections.some(({ code }) => code === 'needs-failing-api')) return false;
 
-  return isNew(
-    isFenced ? areDatabaseAndApisHealthy : (observed) => describeRecovery(plan.from, observed) !== undefined,
-  );
+  return isNew(isFenced ? areDatabaseAndApisHealthy : (observed) => hasRecovered(plan.from, observed));
 }
 
 const areDatabaseAndApisHealthy = ({ home }: PlanFacts): boolean =>

@@ -2,6 +2,7 @@ import { needsWritesStopped } from '../../data/kinds.ts';
 import { getLargestLoss_s, hasUnconfirmedStore } from '../../data/stores.ts';
 import { doesTestStillFail } from '../../engine/after-abort.ts';
 import { getDeclineEffect } from '../../engine/approvals/rounds.ts';
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { formatStillDownNote } from '../../engine/format/loss.ts';
 import { formatDuration, quoteFirstSentence } from '../../engine/format/text.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
@@ -30,7 +31,7 @@ export function describePlanChange(
     return { text: `${formatStoppedCall(operation, stop)}${effects}`, includesLossFigure: false };
   }
 
-  const recovery = describeRecovery(round.plan.from, round.facts);
+  const recovery = describeRecovery(round.plan.from, round.facts, getApprovedApp(operation));
   if (
     recovery !== undefined &&
     isRecoveryNews(operation.rounds.slice(0, -1)) &&

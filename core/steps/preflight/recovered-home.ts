@@ -1,3 +1,4 @@
+import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { findHomeRecovery, isRecoveryAccepted, wasPlannedInOutage } from '../../engine/home-recovery.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { secondsSince } from '../../engine/runner/waiting.ts';
@@ -8,6 +9,7 @@ import { isTargetHealth } from '../../plan/health/closed.ts';
 import { countUserChecks } from '../../plan/health/count-checks.ts';
 import { getRegionPlacement, type Placement } from '../../plan/placement/placement.ts';
 import { areUsersDown } from '../../plan/placement/user-state.ts';
+import { getServedWords } from '../../plan/untried-writes.ts';
 
 /** This soon after its approval, a move ignores a recovery that is incomplete, or that has a question of its own. */
 const FRESH_APPROVAL_S = 60;
@@ -36,7 +38,7 @@ export function findRecoveryObjection(move: Operation, { earlier, placement }: E
   const state = steps.get('fence')?.acts.length
     ? `${plan.from} has recovered, but Muster has stopped its workers`
     : `${plan.from} has recovered and passes every check`;
-  return `Users are served again: ${state}. Abort, unless you still want to leave it`;
+  return `${getServedWords(getApprovedApp(move)).usersAre} again: ${state}. Abort, unless you still want to leave it`;
 }
 
 function doAllChecksPass(placement: Placement, region: string): boolean {

@@ -50,7 +50,7 @@ export async function findHomeChange(
   if (topology.accessError !== undefined) return undefined;
   const users = judgeUsers(summarizeUsers(toPlacement(topology, app)), carryOverFindings(operation, topology));
   const observed = withFailedPages({ users, verdict: topology.home.verdict }, topology);
-  const recovery = describeRecovery(plan.from, withLastWriteWarning(observed, operation));
+  const recovery = describeRecovery(plan.from, withLastWriteWarning(observed, operation), app);
   if (mayAskAboutRecovery && recovery !== undefined)
     return { why: recovery, topology, isRenewal: true, isRecovery: true };
   return mayBeUnstoppable && isHomeUnstoppable(app, topology)

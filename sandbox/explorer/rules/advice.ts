@@ -27,9 +27,9 @@ function listDeletedRegions(text: string, app: ApplicationConfig): string[] {
   ).map((side) => app[side]);
 }
 
-/** Returns whether the text has the first line of a status whose users are served. */
+/** Returns whether the text has the first line of a status whose users are served, with or without a test write. */
 const saysServed = (text: string, application: string): boolean =>
-  new RegExp(`^\\W*${application} serves users(\\.| from )`, 'm').test(text);
+  new RegExp(`^\\W*${application} (serves users(\\.| from )|passes its health check(\\.| in ))`, 'm').test(text);
 
 /** The writer that Muster has promoted stays the newest, even if users stray to the old one. Otherwise the last write decides. */
 function findNewestRegion({ stage, app, history }: Scene): string | undefined {

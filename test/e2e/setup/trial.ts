@@ -29,7 +29,9 @@ export async function sitOutOutage(world: World): Promise<void> {
   faults.lost = undefined;
   narrate(`${HOME} is back`);
   await waitForOrder(world, HOME);
-  await waitFor('the end of the alert', () => slack.messages.some((one) => /is healthy again/.test(readText(one))));
+  await waitFor('the end of the alert', () =>
+    slack.messages.some((one) => /passes its health check again/.test(readText(one))),
+  );
 }
 
 /** Returns the lines of `muster ledger export`. */

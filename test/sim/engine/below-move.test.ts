@@ -62,10 +62,12 @@ test('with `mode: observe`, Muster reports an outage and refuses every operation
 
     await promoteByHand(story);
     await story.wait(12);
-    expect(story.readSlack()).toContain(`*shop is healthy again* in ${STANDBY}`);
+    expect(story.readSlack()).toContain(`*shop passes its health check again* in ${STANDBY}`);
     story.world.wake(HOME);
     await story.wait(61);
-    expect(await story.look('status shop')).toMatch(/serves users from us-west-2.*stops nothing in us-east-2/s);
+    expect(await story.look('status shop')).toMatch(
+      /passes its health check in us-west-2.*stops nothing in us-east-2/s,
+    );
     expect(await story.look('readiness shop')).toContain('shop: ready');
     expect(await story.look('plan shop')).toContain('Muster cannot move shop');
     expect([story.readSlack(), ...story.pages].join('\n')).not.toMatch(OFFER);
@@ -84,7 +86,7 @@ test('a group promote includes only the applications that have `mode: move`', as
       expect((await story.run('drill shop'))?.ended?.outcome).toBe('succeeded');
       expect(story.readSlack()).not.toContain('/dr promote');
       expect(await story.look('drill shop live')).toContain('this needs `mode: move`');
-      expect(await story.look('status')).toMatch(/# All 3 serve users\n.*, standby ready:.*\(mode: /s);
+      expect(await story.look('status')).toMatch(/# All 3 pass their health checks\n.*, standby ready:.*\(mode: /s);
       story.world.lose(HOME);
       await story.wait(3);
       expect(story.readSlack()).toMatch(/Promote group all \(1\)/);

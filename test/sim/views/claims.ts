@@ -22,7 +22,8 @@ export const lacksLedger = (cell: Cell): boolean => lacks(cell, 'dynamodb', 'dyn
 /** What a view can say about the application, and when that is false. */
 export const CLAIMS = {
   served: {
-    pattern: /(?<!whether )shop serves users|"canWrite":"all"|Users are served|Both serve users|Served(,| from)/,
+    pattern:
+      /(?<!whether )shop serves users|"canWrite":"all"|Users are served|Both serve users|Served(,| from)|shop passes its health check(\.| in )|Both pass their health checks|Health check passes(, region| in)/,
     isFalse: ({ failingShare }) => failingShare > 0,
     madeIn: HEALTHY,
     onBoardIn: inBoth(HEALTHY),

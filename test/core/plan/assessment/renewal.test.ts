@@ -98,8 +98,7 @@ describe('a forced move', () => {
 
 test('the reason of a renewal speaks of a greater loss only if its plan can lose data', () => {
   const trigger = 'more writes may be lost';
-  expect([LUCKY_READ, {}].map((parts) => explainRenewal(FORCED.plan, renew(FORCED, parts), trigger))).toEqual([
-    trigger,
-    expect.stringMatching(`^${HOME} (serves users|passes its checks) again$`),
-  ]);
+  expect(
+    [LUCKY_READ, {}].map((parts) => explainRenewal(FORCED.plan, renew(FORCED, parts), trigger, getShop())),
+  ).toEqual([trigger, expect.stringMatching(`^${HOME} (serves users|passes its checks) again$`)]);
 });

@@ -11,6 +11,7 @@ import {
   chainEvents,
   eventAt,
   foldEvents,
+  getShop,
   HOME,
   listRequestEvents,
   OPERATION_ID,
@@ -66,7 +67,11 @@ test('the thread advises Abort for a healthy home only if its test writes pass',
 
 test('the reason of a renewal does not call users served after a failed test write', () => {
   const reasons = [{}, { writeWarning: 'HTTP 500' }].map((warning) =>
-    describeRecovery(HOME, withLastWriteWarning({ users: USERS, verdict: 'healthy' } as const, buildRecovery(warning))),
+    describeRecovery(
+      HOME,
+      withLastWriteWarning({ users: USERS, verdict: 'healthy' } as const, buildRecovery(warning)),
+      getShop(),
+    ),
   );
 
   expect(reasons).toEqual([`${HOME} serves users again`, `${HOME} passes its checks again`]);
