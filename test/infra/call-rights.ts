@@ -220,6 +220,9 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   ],
   'ecs:DescribeServices': ecsService('ecs:DescribeServices'),
   'ecs:UpdateService': ecsService('ecs:UpdateService'),
+  'ecs:ListServices': (input, { region }) => [
+    ask('ecs:ListServices', '*', { 'ecs:cluster': arn('ecs', region, `cluster/${text(input['cluster'])}`) }),
+  ],
   'ecs:ListTasks': (input, { region }) => [
     ask('ecs:ListTasks', '*', { 'ecs:cluster': arn('ecs', region, `cluster/${text(input['cluster'])}`) }),
   ],

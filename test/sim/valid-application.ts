@@ -259,6 +259,7 @@ const fullApplication = (of: Surroundings): fc.Arbitrary<Json> => {
         check,
         why: 'it is meant to be so',
       })),
+      accept: [{ name: '/admin/*', why: 'staff can wait' }],
     }),
     enough_percent: whole(1, 100),
     followLoad: fc.boolean(),

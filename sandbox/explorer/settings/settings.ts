@@ -36,6 +36,7 @@ import { QUOTA_SETTINGS } from './quota-settings.ts';
 import { RESTART_SETTINGS } from './restart-settings.ts';
 import { OWN_ANSWERS, OWN_STEP_SETS, REPLICA_VERSIONS, SHAPES, STORES } from './setting-values.ts';
 import { SWITCH_SETTINGS } from './switch-settings.ts';
+import { UNLISTED_SETTINGS } from './unlisted-settings.ts';
 import { WORK_SETTINGS } from './work-settings.ts';
 import { WRITER_SETTINGS } from './writer-settings.ts';
 
@@ -311,6 +312,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   ...QUOTA_SETTINGS,
   ...WORK_SETTINGS,
   ...WRITER_SETTINGS,
+  ...UNLISTED_SETTINGS,
   gateway: define({
     values: oneIn(6),
     isUnpaired: true,

@@ -220,6 +220,8 @@ export const OTHER_KEYS: Readonly<Record<string, readonly string[]>> = {
     'infrastructureCode.variables.SIDE',
     'newRegions',
     'people.name',
+    'readiness.accept.name',
+    'readiness.accept.why',
     'readiness.leaveOut.why',
     'services.name',
     ...['capacity', 'ready', 'served'].flatMap((point) => [`steps.${point}.ask`, `steps.${point}.title`]),

@@ -1,6 +1,7 @@
+import { seedUnlistedWorker } from '../../../sandbox/world/unlisted-service.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, behindApiGateway, toCnames } from './account.ts';
+import { type Account, type Break, behindApiGateway, toCnames, withShopChange } from './account.ts';
 
 export const API = `api-1.${HOME}.elb.amazonaws.com`;
 const STANDBY_API = `api-2.${STANDBY}.elb.amazonaws.com`;
@@ -65,8 +66,14 @@ const withCheckedPair = (otherTarget: string) => (account: Account) => {
 
 const STRANDED = `fail: ${NAME} leads to the load balancer api-1 in ${HOME}, and a promote does not move it` as const;
 
-/** A name or a database that a promote does not move. */
+/** A name, a service or a database that a promote does not move. */
 export const LEFT_BEHIND: readonly Break[] = [
+  ['other-services', 'warn: ECS service shop/mailer', ({ world, shop }) => seedUnlistedWorker(world, shop, 'mailer')],
+  [
+    'accepted-findings',
+    'warn: readiness.accept has /admin/*, and no finding has that name',
+    { config: withShopChange(() => ({ readiness: { leaveOut: [], accept: [{ name: '/admin/*', why: 'agreed' }] } })) },
+  ],
   ['entrances', STRANDED, withApi({ [NAME]: API })],
   [
     'entrances',

@@ -29,7 +29,8 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
 // and serves from home. It has no driver (checks.drivers.test.ts), and no deployed Muster (test/sim/access/own-means.test.ts).
 // A failed read never makes `execution-roles` unknown (test/core/compute/ecs/checks/execution-roles.test.ts),
 // or the two checks of core/features/readiness/requests/.
-// Nor does it make `service-settings` unknown (checks.service-settings.test.ts).
+// Nor does it make `service-settings` unknown (checks.service-settings.test.ts), or `other-services`
+// (checks/other-services.test.ts).
 // The example runs on Fargate, so `hosts` does not apply (test/core/compute/ecs/checks/hosts.test.ts).
 // Nor does `functions` (test/sim/broken-standby/functions.ts).
 // `standby-write` reads nothing from AWS (test/sim/ready/standby-write.test.ts).
@@ -45,6 +46,7 @@ describe.each(
       id !== 'service-settings' &&
       id !== 'name-certificates' &&
       id !== 'listener-rules' &&
+      id !== 'other-services' &&
       !NAMED_PART_CHECK_IDS.includes(id) &&
       id !== 'read-replica' &&
       id !== 'isolation' &&

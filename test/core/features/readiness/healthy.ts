@@ -137,6 +137,7 @@ export const HEALTHY_ANSWERS: Answers = {
   'servicequotas:GetServiceQuota': { Quota: { Value: 1_000 } },
   'ssm:DescribeParameters': { Parameters: [{ Name: 'mode', LastModifiedDate: new Date('2026-11-01') }] },
   'ecs:DescribeServiceRevisions': { serviceRevisions: [{ containerImages: [{ containerName: 'web' }] }] },
+  'ecs:ListServices': { serviceArns: [] },
   'ecs:DescribeServices': {
     services: [
       {
