@@ -74,6 +74,35 @@ test('a listener of an Auto Scaling group’s second target group is left out, b
   expect(notes).toContain('only from the first target group of desk');
 });
 
+test('an Auto Scaling group has the target group of its traffic source attachment', async () => {
+  const attached = inBoth((region) => [
+    ['aws_autoscaling_group', { region, name: 'desk', max_size: 4, target_group_arns: [] }],
+    [
+      'aws_autoscaling_traffic_source_attachment',
+      {
+        region,
+        autoscaling_group_name: 'desk',
+        traffic_source: [{ identifier: toGroupArn('desk', region), type: 'elbv2' }],
+      },
+    ],
+  ]);
+  const { apps } = await draft(...FRONT, ...BALANCERS, ...attached);
+  expect(apps).toMatchObject([{ services: [{ kind: 'ec2', home: { targetGroupArn: toGroupArn('desk') } }] }]);
+  expect(apps).toEqual((await draft(...FRONT, ...BALANCERS, ...GROUPS)).apps);
+});
+
+test('a group behind an internal load balancer stays out of the fence, and a NOTE says how to make it a tier', async () => {
+  const inner = inBoth((region) => [
+    balancer(region, 'inner', true),
+    ...listener(region, 'inner', 'api', '/up', 8443),
+    ['aws_autoscaling_group', { region, name: 'api', max_size: 4, target_group_arns: [toGroupArn('api', region)] }],
+  ]);
+  const { apps, notes } = await draft(...FRONT, ...BALANCERS, ...GROUPS, ...inner);
+  expect(apps.map((app) => app['services'])).toMatchObject([[{ name: 'desk' }], [{ name: 'api' }]]);
+  expect(notes).toContain('an inner tier of another application, move its services there, and delete this entry');
+  expect((await draft(...FRONT, ...BALANCERS, ...GROUPS)).notes).not.toContain('inner tier');
+});
+
 test('an eleventh listener is named, and the file stays valid', async () => {
   const ports = Array.from({ length: 10 }, (_, index) => 8000 + index);
   const more = ports.flatMap((port) => listener(HOME, 'desk', 'desk', '/up', port));
