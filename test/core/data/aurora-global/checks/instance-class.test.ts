@@ -83,6 +83,33 @@ test.each<[Size, Size, object | undefined, RegExp]>([
   },
 );
 
+test.each<[engine: string, added: string, supportsGlobal: boolean | undefined, isRefused: boolean]>([
+  ['docdb', 'db.r6g.large', false, false],
+  ['docdb', 'db.r5.large', undefined, false],
+  ['docdb', 'db.t3.medium', true, true],
+  ['docdb', 'db.t4g.medium', undefined, true],
+  ['docdb', 'db.r4.large', false, true],
+  ['aurora-mysql', 'db.r6g.large', false, true],
+  ['aurora-mysql', 'db.r4.large', true, false],
+])(
+  'for %s, adding %s with SupportsGlobalDatabases %s is refused: %s',
+  async (Engine, added, SupportsGlobalDatabases, isRefused) => {
+    const answers: Record<string, unknown> = {
+      'rds:DescribeDBInstances': { DBInstances: [] },
+      'rds:DescribeDBClusters': { DBClusters: [{ DBClusterIdentifier: 'shop', Engine, EngineVersion: '5' }] },
+      'rds:DescribeOrderableDBInstanceOptions': { OrderableDBInstanceOptions: [{ SupportsGlobalDatabases }] },
+    };
+    const read: ReadAws = async ({ action, schema }) => v.parse(schema, answers[action]);
+    const database = { ...getShop().database, addInstance: { class: added } };
+    const app = { ...getShop(), database } as ApplicationConfig;
+
+    const outcomes = await instanceClassCheck.run({ appName: 'shop', app, fleet: {}, now: '', read });
+    expect(outcomes.filter(({ verdict }) => verdict !== 'pass')).toMatchObject(
+      isRefused ? [{ verdict: 'fail', id: `not-global ${added}` }] : [],
+    );
+  },
+);
+
 test('keeps the last known instance size when the home region does not answer', async () => {
   const seen = await sampleHomeInstanceSizes({ shop: getShop() }, {}, async () => createReader(128, undefined));
   expect(seen).toEqual({ shop: { class: 'db.serverless', maxAcu: 128 } });
