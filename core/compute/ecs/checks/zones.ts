@@ -12,12 +12,18 @@ import { markDeployment } from '../../../checks/withheld-deployments.ts';
 import { ZONES_CHECK } from '../../checks.ts';
 import { countFreeAddresses, formatAddSubnetFix, type Subnet } from '../../subnets.ts';
 import { readSubnets } from './networks.ts';
-import { listEcsServicePairs, type RegionalEcsService } from './services.ts';
+import { listEcsServicePairs, type RegionalEcsService, readEcsService } from './services.ts';
 
 export const subnetZonesCheck: ReadinessCheck = {
   ...ZONES_CHECK,
   run: ({ app, read, isIntendedInStandby }) =>
     checkEachAt(listEcsServicePairs(app), async ({ home, standby }) => {
+      // Each task set has its own network and launch type (ECS API reference, CreateTaskSet), which no check reads.
+      if ((await readEcsService(read, standby)).deploymentController?.type === 'EXTERNAL')
+        return markNotChecked(
+          `the subnets, security groups and launch type of ${standby.config.name}, which has an external controller`,
+        );
+
       const standbySubnets = await readSubnets(read, standby);
       if (standbySubnets.length === 0) return markNotChecked(`the subnets of ${standby.config.name}’s hosts`);
       const homeSubnets = await readSubnets(read, home);
