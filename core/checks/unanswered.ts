@@ -12,8 +12,9 @@ interface Cause {
   readonly entrance: string | undefined;
 }
 
+export const RETRY_TEXT = 'Muster tries again within minutes of a new failure or a region’s return, and every hour';
 /** The fix for a read that the hourly run could not complete. */
-export const RETRY_FIX = 'nothing: Muster tries again within the hour';
+export const RETRY_FIX = `nothing: ${RETRY_TEXT}`;
 
 /** Returns the parts of an id such as `silent rds@us-east-1` or `denied kms:ListGrants@us-west-2`, or else undefined. */
 function findCause({ id }: Finding): Cause | undefined {

@@ -53,7 +53,10 @@ const drawReadiness = (random: Random, within_min: number): PlannedTrouble => ({
   after_s: Math.floor(random.between(0, within_min * 60)),
 });
 
-/** Lets home's faults of a partial outage come once or twice, perhaps with short recoveries, before home is lost. */
+/**
+ * Lets home's faults of a partial outage come once or twice, perhaps with short recoveries, before home is lost. Half
+ * of these stories begin with a run of readiness that leaves a read unanswered.
+ */
 function drawGradualLoss(random: Random, { troubles }: Act): Act {
   const faults = troubles.map(({ what }) => what).filter(isHomeOutage);
   const lasts_min = pick(random, [3, 3, 5, 12]);
@@ -70,6 +73,7 @@ function drawGradualLoss(random: Random, { troubles }: Act): Act {
       ...repeat(spells, planSpell).flat(),
       drawReadiness(random, lost_min + 1),
       { what: 'home-lost', at: 'before', after_s: spells * period_s, lasts_min: 25 },
+      ...(random.next() < 1 / 2 ? [{ ...PLAIN_TROUBLE, what: 'readiness-read-fails' }] : []),
     ],
   };
 }

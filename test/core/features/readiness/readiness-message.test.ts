@@ -32,6 +32,30 @@ test('the message for one application counts the passed checks, and names the ch
   expect(words).toMatch(/Checked 9 min ago\.$/m);
 });
 
+test.each<[checks: readonly ReadinessFinding['checks'][], text: string]>([
+  [
+    [
+      ['images', 'roles'],
+      ['roles', 'kms-keys'],
+    ],
+    '3 checks could not run.',
+  ],
+  [[['images']], 'The check images could not run.'],
+])('a silent region that stops the checks %j gets one line: %s', (checkLists, text) => {
+  const app = getShop();
+  const findings = checkLists.map((checks, nth) => ({
+    ...finding('no answer', 'unknown'),
+    id: `silent service${nth}@us-west-2`,
+    checks,
+  }));
+  const state = { findings, passed: [], told: [] };
+  const verdict = judgeReadiness(app, { now: AT, records: undefined, readiness: state });
+
+  const words = formatReadiness([{ name: 'shop', app, state, history: [], verdict }], AT, AT);
+  expect(words.match(/[^.]+ could not run\./g)).toEqual([` ${text}`]);
+  expect(words).not.toContain('kms-keys');
+});
+
 describe('the readiness of several applications', () => {
   /** Returns the lines for twelve applications, of which the first have these findings. */
   function list(...findingLists: readonly (readonly ReadinessFinding[])[]): readonly string[] {
