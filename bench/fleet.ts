@@ -10,6 +10,8 @@ interface FleetOptions {
   readonly deployment?: object;
   /** The number of entrances of each application. */
   readonly entrances?: number;
+  /** The ECS cluster of all applications. By default, each has its own. */
+  readonly cluster?: string | undefined;
   /** Returns keys that replace or add to those of the application. */
   readonly changeApplication?: (name: string) => object;
 }
@@ -17,7 +19,7 @@ interface FleetOptions {
 /** Returns a company's configuration: applications with Aurora, two ECS services and the strategy `record`. */
 export function buildFleet(
   count: number,
-  { deployment = { resourcePrefix: 'prod-' }, entrances = 1, changeApplication }: FleetOptions = {},
+  { deployment = { resourcePrefix: 'prod-' }, entrances = 1, cluster, changeApplication }: FleetOptions = {},
 ): Config {
   const names = Array.from({ length: count }, (_, index) => `billing-${String(index + 1).padStart(3, '0')}`);
   const file = {
@@ -32,7 +34,7 @@ export function buildFleet(
       ]),
     ),
     applications: Object.fromEntries(
-      names.map((name) => [name, { ...buildApplication(name, entrances), ...changeApplication?.(name) }]),
+      names.map((name) => [name, { ...buildApplication(name, entrances, cluster), ...changeApplication?.(name) }]),
     ),
   };
   return requireValidConfig(parseConfig(JSON.stringify(file)), 'muster.yaml');
@@ -48,7 +50,7 @@ const buildEntrance = (name: string): object => ({
   standby: { target: `${name}-654321.${FLEET_STANDBY}.elb.amazonaws.com` },
 });
 
-const buildApplication = (name: string, entrances: number): object => ({
+const buildApplication = (name: string, entrances: number, cluster = `prod-${name}`): object => ({
   home: FLEET_HOME,
   standby: FLEET_STANDBY,
   database: {
@@ -62,8 +64,8 @@ const buildApplication = (name: string, entrances: number): object => ({
   services: ['web', 'api'].map((service) => ({
     kind: 'ecs',
     name: service,
-    home: { cluster: `prod-${name}`, service: `prod-${name}-${service}` },
-    standby: { cluster: `prod-${name}`, service: `prod-${name}-${service}` },
+    home: { cluster, service: `prod-${name}-${service}` },
+    standby: { cluster, service: `prod-${name}-${service}` },
     active: { min: 2, desired: 2, max: 6 },
     idle: { min: 1, desired: 1, max: 2 },
   })),

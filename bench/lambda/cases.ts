@@ -8,7 +8,7 @@ import { VirtualClock } from '../../simulator/clock.ts';
 import { buildFleet, FLEET_STANDBY } from '../fleet.ts';
 import { type CaseResult, listExceededLimits } from './results.ts';
 import { Rig } from './rig.ts';
-import { STORIES } from './stories.ts';
+import { SHARED_CLUSTER, STORIES } from './stories.ts';
 
 interface Case {
   readonly title: string;
@@ -53,8 +53,9 @@ export async function measureCases(cases: readonly Case[]): Promise<readonly Cas
 }
 
 async function measureCase({ title, story, applications, entrances, maxMemory_mb }: Case): Promise<CaseResult> {
+  const cluster = story === 'readiness' ? SHARED_CLUSTER : undefined;
   const config = {
-    ...buildFleet(applications, { entrances, deployment: { resourcePrefix: 'prod-', maxMemory_mb } }),
+    ...buildFleet(applications, { entrances, cluster, deployment: { resourcePrefix: 'prod-', maxMemory_mb } }),
     paging: { topicArn: `arn:aws:sns:${FLEET_STANDBY}:${ACCOUNT}:muster-pages` },
   };
   const clock = new VirtualClock(Date.parse(START));

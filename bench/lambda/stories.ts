@@ -17,6 +17,8 @@ const QUIET_RUNS = 2;
 const MINUTELY_FUNCTIONS = ['watch', 'reconciler'];
 const STORY_LIMIT_MS = 20 * 60_000;
 const UNRELATED_RECORDS = 10_000;
+export const SHARED_CLUSTER = 'prod';
+const FOREIGN_SERVICES = 150;
 /** Readiness needs far more if each application keeps its own copy of the zone. */
 const MAX_READINESS_MEMORY_MB = 700;
 
@@ -116,16 +118,33 @@ async function playPromote(rig: Rig): Promise<StoryResult> {
   };
 }
 
-/** Readiness runs once, and the applications share a large zone. */
+/** Adds services of other teams to the shared cluster at home. Each has its own task definition and database. */
+function addForeignServices({ services: { ecs } }: World): void {
+  for (let index = 0; index < FOREIGN_SERVICES; index += 1) {
+    const name = `foreign-${index}`;
+    const environment = [{ name: 'DB_HOST', value: `${name}.cluster-c0example.${FLEET_HOME}.rds.amazonaws.com` }];
+    const containerDefinitions = [{ name, image: `${name}:1`, environment }];
+    const taskDefinition = ecs.seedTaskDefinition(FLEET_HOME, { family: name, cpu: '256', containerDefinitions });
+    ecs.seedService({ region: FLEET_HOME, cluster: SHARED_CLUSTER, name, taskDefinition, desiredCount: 1 });
+  }
+}
+
+/** Readiness runs once. The applications share a large zone, and a cluster that other teams use too. */
 async function playReadiness(rig: Rig): Promise<StoryResult> {
   const { world, runs } = rig;
   rig.useProcesses((name) => name === 'readiness');
   await addUnrelatedRecords(world, FLEET_ZONE_ID, UNRELATED_RECORDS);
-  await world.lambda.invoke(FLEET_STANDBY, getDeployedFunctionName(DEFAULT_PREFIX, 'readiness'), {});
+  addForeignServices(world);
+  const functionName = getDeployedFunctionName(DEFAULT_PREFIX, 'readiness');
+  await world.lambda.invoke(FLEET_STANDBY, functionName, {});
   const missing = world.applications.filter(({ name }) => !world.ledger().has(world.streams.ready(name)));
   return {
     rows: summarizeRuns(runs, 'cold'),
-    figures: { 'unrelated records in the zone': UNRELATED_RECORDS },
+    figures: {
+      'unrelated records in the zone': UNRELATED_RECORDS,
+      'foreign services in the cluster': FOREIGN_SERVICES,
+      'calls to AWS': world.calls.filter(({ caller }) => caller.name === functionName).length,
+    },
     failures: [
       missing.length > 0 && `Readiness recorded nothing for ${missing.length} applications.`,
       runs.some(({ peakMemory_mb }) => peakMemory_mb > MAX_READINESS_MEMORY_MB) &&
