@@ -55,6 +55,8 @@ export interface ComputeRules {
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
   /** Returns a command that prints the state of each stopping task or instance, and nothing once all have ended. */
   formatStoppingCommand(side: Side, region: string): string;
+  /** Returns a command that prints the service's latest events, which say why it does not start. */
+  formatEventsCommand?(side: Side, region: string): string;
   /** Returns the commands for a manual restart, which may exist even if Muster itself cannot restart this kind. */
   listRestartCommands(side: Side, region: string): readonly string[];
   /** Returns, in Markdown, how to restart a service that refuses those commands. */

@@ -29,6 +29,8 @@ export const createEc2Rules = (service: ServiceOfKind<'ec2'>): ComputeRules => (
   },
   formatStoppingCommand: (side, region) =>
     `aws autoscaling describe-auto-scaling-groups --region ${region} --auto-scaling-group-names ${shellQuote(service[side].group)} --query 'AutoScalingGroups[].Instances[].LifecycleState' --output text`,
+  formatEventsCommand: (side, region) =>
+    `aws autoscaling describe-scaling-activities --region ${region} --auto-scaling-group-name ${shellQuote(service[side].group)} --max-items 10`,
   listRestartCommands: () => [],
   formatImageUpdate: (side, region) =>
     `aws autoscaling update-auto-scaling-group --region ${region} --auto-scaling-group-name ${shellQuote(service[side].group)} --launch-template LaunchTemplateName=NAME,Version=NUMBER # with a mixed instances policy, change the version in that policy instead. Delete a warm pool too: it keeps the old image`,

@@ -31,6 +31,8 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
     const options = `--region ${region} --cluster ${shellQuote(service[side].cluster)} --output text`;
     return `aws ecs list-tasks ${options} --service-name ${shellQuote(service[side].service)} --desired-status STOPPED --query taskArns | xargs -r -n 100 aws ecs describe-tasks ${options} --query "tasks[?lastStatus!='STOPPED'].lastStatus" --tasks`;
   },
+  formatEventsCommand: (side, region) =>
+    `aws ecs describe-services --region ${region} --cluster ${shellQuote(service[side].cluster)} --services ${shellQuote(service[side].service)} --query 'services[0].events[:20]'`,
   listRestartCommands: (side, region) => [
     `${formatUpdateServiceCommand(service[side], region)} --force-new-deployment --query service.serviceName`,
   ],

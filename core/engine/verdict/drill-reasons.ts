@@ -3,7 +3,11 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { mayDrill, mayMove } from '../../base/mode.ts';
 import { isServedOnlyByWorkers } from '../../plan/capacity/capacity-calls.ts';
 import { doDrillFailuresCount } from '../drill-results.ts';
+import { quoteFix } from '../format/block-kit.ts';
+import { capitalize } from '../format/text.ts';
 import type { DrillResults, StandbyHealth } from '../standby-evidence.ts';
+import { adviseRepair, type FailedCheck } from './drill-advice.ts';
+import { formatLookup } from './format.ts';
 import type { Reason } from './reasons.ts';
 import { listColdServices } from './standby-health.ts';
 
@@ -11,30 +15,39 @@ import { listColdServices } from './standby-health.ts';
 export function listDrillReasons(app: ApplicationConfig, { failures, unreadDrill }: DrillResults): readonly Reason[] {
   if (!doDrillFailuresCount(app)) return [];
   const source = 'drill-check';
-  const advice: Advice = isServedOnlyByWorkers(app)
-    ? { fix: 'add last-drill to readiness.leaveOut, because a drill starts no workers' }
-    : lacksScaleOut(app)
-      ? adviseDrill(app)
-      : { fix: 'repair it, and repeat the drill', needsDrill: true };
-
-  // Smoke tests count too, because a pod that is not ready gets no request.
-  const startAdvice = app.verify.needsWriter === true && {
-    fix: `${advice.fix}. If the cause is the read-only database, ${START_WITHOUT_WRITER_FIX}`,
-  };
   const reasons = failures.map(
-    ({ step, what }): Reason => ({
+    ({ step, name, what }): Reason => ({
       source,
       verdict: 'fail',
       what,
-      ...advice,
-      ...((step === 'scale-test' || step === 'smoke-tests') && startAdvice),
+      ...adviseFailure(app, { step, name, says: what }),
     }),
   );
   if (unreadDrill === undefined) return reasons;
   return [...reasons, { source, verdict: 'unknown', what: `Muster cannot read ${unreadDrill}`, ...adviseDrill(app) }];
 }
 
-type Advice = Pick<Reason, 'fix' | 'needsDrill'>;
+type Advice = Pick<Reason, 'fix' | 'lookup' | 'needsDrill'>;
+
+function adviseFailure(app: ApplicationConfig, check: FailedCheck): Advice {
+  const { action, lookup, needsTasks } = adviseRepair(app, check);
+  if (needsTasks && isServedOnlyByWorkers(app))
+    return { fix: 'add last-drill to readiness.leaveOut, because a drill starts no workers' };
+  if (needsTasks && lacksScaleOut(app)) return adviseDrill(app);
+
+  // Smoke tests count too, because a pod that is not ready gets no request.
+  const mayLackWriter =
+    app.verify.needsWriter === true && (check.step === 'smoke-tests' || check.name.startsWith('start of '));
+  const writerNote = mayLackWriter ? `. If the cause is the read-only database, ${START_WITHOUT_WRITER_FIX}` : '';
+  return { fix: `${action}, and repeat the drill${writerNote}`, lookup, needsDrill: true };
+}
+
+/** Returns the advice for a check of the drill that has just ended, in mrkdwn. `repeatCommand` starts the next. */
+export function formatDrillAdvice(app: ApplicationConfig, check: FailedCheck, repeatCommand: string): string {
+  const { fix, lookup, needsDrill } = adviseFailure(app, check);
+  const lookupText = lookup ? ` ${formatLookup(lookup)}` : '';
+  return `${quoteFix(capitalize(fix))}.${lookupText}${needsDrill ? ` Then run ${repeatCommand}.` : ''}`;
+}
 
 const lacksScaleOut = (app: ApplicationConfig): boolean =>
   listColdServices(app).length > 0 && app.drill?.scaleOut_percent === undefined;

@@ -43,7 +43,11 @@ const UNSEEN: Expected = { slack: 'unknown', doctor: 'warns', audit: 'unknown' }
 const NOT_READY: Expected = { slack: 'not-ready', doctor: 'not-ready', audit: 'not-ready', hasDrillButton: false };
 const NEEDS_DRILL: Expected = { ...UNSEEN, action: /run a drill/i, hasDrillButton: true };
 const DRILLED: Expected = { ...READY, audit: 'unknown', hasDrillButton: false };
-const FAILED_DRILL: Expected = { ...NOT_READY, action: /repair it, and repeat the drill/i, hasDrillButton: true };
+const FAILED_DRILL: Expected = {
+  ...NOT_READY,
+  action: /read the .* in \w+-\w+-\d, .*, and repeat the drill/i,
+  hasDrillButton: true,
+};
 const FAILING: Expected = { ...NOT_READY, action: /repair the application/i };
 const BLIND: Expected = { ...UNSEEN, action: /make verify.healthUrl answer Muster with 200/i };
 const NO_QUOTA: Expected = { ...NOT_READY, action: /Run `\/dr readiness store`|quota-increase/ };
