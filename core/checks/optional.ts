@@ -1,8 +1,8 @@
 import { type CheckOutcome, type ReadAws, runCheckSafely, toIsolatedReader } from './check.ts';
-import { isUnanswered } from './finding-ids.ts';
+import { findFailedRead, isUnanswered } from './finding-ids.ts';
 
 /**
- * Runs a part of a check that only warns, and whose warning has the id `findingId`. If a read fails, `subject` is listed
+ * Runs an optional part of a check, whose finding has the id `findingId`. If a read fails, `subject` is listed
  * as not checked. An unknown result would hold an armed promote, and keep the check's other findings open.
  */
 export async function checkOptionalPart(
@@ -12,9 +12,9 @@ export async function checkOptionalPart(
 ): Promise<readonly CheckOutcome[]> {
   const outcomes = await runCheckSafely(() => evaluate(toIsolatedReader(read)));
   return outcomes.map((outcome) =>
-    outcome.verdict === 'pass' || outcome.verdict === 'warn'
+    outcome.verdict === 'pass' || (findFailedRead(outcome) === undefined && outcome.verdict !== 'unknown')
       ? outcome
-      : // A denial can last for months, so only a missing answer keeps the earlier warning.
+      : // A denial can last for months, so only a missing answer keeps the earlier finding.
         { verdict: 'pass', notChecked: subject, ...(isUnanswered(outcome) && { skippedIdPrefix: findingId }) },
   );
 }

@@ -38,6 +38,8 @@ export interface DatabaseSettings extends Resource, v.InferOutput<typeof SharedS
   readonly port: number | undefined;
   /** Left out for a read replica, whose promotion sets it. */
   readonly backupRetention_days?: number | undefined;
+  /** The cluster's readers pass writes on to its writer. Left out for a read replica. */
+  readonly forwardsLocalWrites?: boolean;
   readonly vpcId: string | undefined;
   readonly securityGroupIds: readonly string[];
   /** The writer comes first. */

@@ -1,3 +1,4 @@
+import { isBucketVariable } from '../../aws/bucket-names.ts';
 import type { DriverContainer } from '../../drivers/protocol.ts';
 import type { Deployment } from './objects.ts';
 
@@ -11,7 +12,7 @@ export const describeContainers = ({ spec: { template } }: Deployment): readonly
   [...template.spec.initContainers, ...template.spec.containers].map(({ name, image = '', env, envFrom }) => ({
     name,
     image,
-    environment: Object.fromEntries([...resolveVariables(env)].map(([key, value]) => [key, redactValue(value)])),
+    environment: Object.fromEntries([...resolveVariables(env)].map(([key, value]) => [key, redactValue(key, value)])),
     hasUnreadVariables: envFrom.length > 0 || env.some(({ valueFrom }) => isStoredElsewhere(valueFrom)),
   }));
 
@@ -34,9 +35,10 @@ function resolveVariables(env: TemplateContainer['env']): ReadonlyMap<string, st
   return values;
 }
 
-/** Removes credentials from URLs, and blanks a value that cannot contain a host or region. The checks need nothing else. */
-function redactValue(value: string): string {
-  if (/\.|[a-z]-\d/.test(value)) return value.replace(/\/\/[^/\s,"]*@/g, '//');
+/** Removes credentials from URLs, and blanks a value that names no host, region or bucket. The checks need nothing else. */
+function redactValue(name: string, value: string): string {
+  if (isBucketVariable(name) && /^[a-z0-9-]{3,63}(\/[\w/-]*)?$/.test(value)) return value.replace(/\/.*/, '');
+  if (/\.|[a-z]-\d|^s3a?:\/\/|:s3:::/.test(value)) return value.replace(/\/\/[^/\s,"]*@/g, '//');
   // Keep a marker, so that the checks still see that the value has an unresolved reference.
   return value.includes('$(') ? '$()' : '';
 }

@@ -112,8 +112,10 @@ function wasReady({ name, config }: RunningApplication, at_ms: number, { world, 
   const isRecent = run !== undefined && at_ms - Date.parse(run.event.at) < 2 * HOUR_MS;
   // The check `armed` and home's deployments say nothing of the standby. No further or omitted entrance may hold the main one.
   // Too few hosts still serve some users, and people can add more during the move.
+  // So does a standby with one wrong address, and a promote may end the failure of a pod or a proxy.
   const failures = state?.findings
     .filter(({ verdict, entrance }) => verdict === 'fail' && entrance === undefined)
+    .filter(({ id }) => !/^(home-bucket|task-address|no-pod|unavailable-target) /.test(id))
     .filter(
       ({ checks, id }) => checks.join() !== 'deployments' || !new RegExp(`^failed \\S+@${config.home}$`).test(id),
     );

@@ -50,6 +50,7 @@ import { DEAF_TOPICS, SOUND_TOPICS, seedTopic } from './paging.ts';
 import { PROTECTED_RECORDS, SOUND_PROTECTIONS } from './protections.ts';
 import { UNSERVED_REQUESTS } from './requests.ts';
 import { SOUND_TWINS, UNLIKE_TWINS } from './twins.ts';
+import { SOUND_VARIABLES, WRONG_VARIABLES } from './variables.ts';
 
 /** The ways in which a standby can be broken without anyone noticing. */
 const BREAKS = [
@@ -68,6 +69,7 @@ const BREAKS = [
   ...LEFT_BEHIND,
   ...UNSERVED_REQUESTS,
   ...UNLIKE_TWINS,
+  ...WRONG_VARIABLES,
   ...SHORT_HOSTS,
   ...UNSTOPPABLE_FUNCTIONS,
 ];
@@ -163,6 +165,7 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
   ...SOUND_SETUPS,
   ...SOUND_AGED_PARTS,
   ...SOUND_TWINS,
+  ...SOUND_VARIABLES,
   ...SOUND_HOSTS,
   ...SOUND_FUNCTIONS,
   [

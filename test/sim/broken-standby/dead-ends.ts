@@ -1,4 +1,4 @@
-import type { DBProxyTarget } from '@aws-sdk/client-rds';
+import { type DBProxyTarget, TargetHealthReason } from '@aws-sdk/client-rds';
 import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { withBothRegions } from '../../../sandbox/rehearsal/scenarios/both-regions.ts';
@@ -117,13 +117,13 @@ export const DEAD_ENDS: readonly Break[] = [
   ['database-proxies', 'fail: register a database', useProxies(WIKI, [])],
   ['database-proxies', 'fail: takes no read replica', { config: REPLICA, plant: useProxies(SHOP_AT_HOME, []) }],
   ['database-proxies', 'warn: pool in us-east-1 leads to no database', useProxies([])],
-  [
-    'database-proxies',
-    'warn: cannot connect to shop-usw2: AUTH_FAILURE',
-    useProxies(SHOP_AT_HOME, [
-      { RdsResourceId: 'shop-usw2', TargetHealth: { State: 'UNAVAILABLE', Reason: 'AUTH_FAILURE' } },
-    ]),
-  ],
+  ...Object.values(TargetHealthReason).map(
+    (Reason): Break => [
+      'database-proxies',
+      `${/AUTH|CONNECTION|UNREACHABLE/.test(Reason) ? 'fail' : 'warn'}: cannot connect to shop-usw2: ${Reason}`,
+      useProxies(SHOP_AT_HOME, [{ RdsResourceId: 'shop-usw2', TargetHealth: { State: 'UNAVAILABLE', Reason } }]),
+    ],
+  ),
   ['traffic-switch', 'fail: and not to traffic.standby.target', useOldEndpoint('standby', 'UNHEALTHY')],
   ['traffic-switch', 'fail: correct traffic.standby.target', useOldEndpoint('standby', 'HEALTHY')],
   ['traffic-switch', 'warn: a load balancer that does not exist', useOldEndpoint('home', 'UNHEALTHY')],
@@ -175,6 +175,14 @@ export const SOUND_SETUPS: readonly [ReadinessCheckId, string, Break[2]][] = [
   ['database-settings', 'an RPO at home alone', setRpo('20')],
   ['database-settings', 'an offset of ids for each region', alternateIds('2')],
   ['standby-rpo', 'an RPO that is off in the standby', setRpo('20', '-1')],
+  [
+    'database-proxies',
+    'a proxy that reaches one of two instances',
+    useProxies(SHOP_AT_HOME, [
+      { RdsResourceId: 'shop-usw2', TargetHealth: { State: 'AVAILABLE' } },
+      { RdsResourceId: 'shop-usw2-b', TargetHealth: { State: 'UNAVAILABLE', Reason: 'UNREACHABLE' } },
+    ]),
+  ],
   ['database-proxies', 'proxies of another database', useProxies(WIKI, WIKI)],
   ['database-proxies', 'a read replica without a proxy', { config: REPLICA, plant: useProxies(SHOP_AT_HOME) }],
   ['traffic-switch', 'an accelerator that leads to both targets', { config: byAccelerator }],

@@ -78,17 +78,18 @@ const PARTS: readonly [finds: string, id: ReadinessCheckId, action: string, Acco
 const listProblems = (outcomes: readonly CheckOutcome[]) => outcomes.filter(({ verdict }) => verdict !== 'pass');
 const runCheck = (id: ReadinessCheckId, setup: AccountSetup) => checkAccount(setup, getReadinessCheck(id).run);
 
-test.each(PARTS)('"%s" only warns, and the sound set-up passes', async (finds, id, _, broken, sound) => {
+test.each(PARTS)('"%s" is found, and the sound set-up passes', async (finds, id, _, broken, sound) => {
   const problems = listProblems(await runCheck(id, broken));
   expect(problems).toContainEqual(expect.objectContaining({ what: expect.stringContaining(finds) }));
-  expect(new Set(problems.map(({ verdict }) => verdict))).toEqual(new Set(['warn']));
+  // Muster only guesses a group's subnets. Without any other of these parts, no task starts.
+  expect(new Set(problems.map(({ verdict }) => verdict))).toEqual(new Set([id === 'zones' ? 'warn' : 'fail']));
 
   const outcomes = await runCheck(id, sound);
   expect(listProblems(outcomes)).toEqual([]);
   expect(JSON.stringify(outcomes)).not.toMatch(/"the (subnets|region|secret|parameter) /);
 });
 
-test.each(PARTS)('a failed read for "%s" holds nothing, and keeps no other finding', (_, id, action, broken) =>
+test.each(PARTS)('a failed read for "%s" holds nothing new, and keeps no other finding', (_, id, action, broken) =>
   checkAccount(broken, async (context) => {
     const { app, now } = context;
     const run = async (changes: Partial<CheckContext>) => getReadinessCheck(id).run({ ...context, ...changes });
@@ -107,7 +108,8 @@ test.each(PARTS)('a failed read for "%s" holds nothing, and keeps no other findi
 
       expect(after.findings.map((finding) => finding.id)).toEqual(why === 'silent' ? ownIds : []);
       expect(after.notChecked).toContainEqual(expect.stringMatching(/^the (subnets|region|secret|parameter) /));
-      expect(findHoldingFinding(app, after.findings)).toBeUndefined();
+      const heldBefore = findHoldingFinding(app, before.findings)?.id;
+      expect(findHoldingFinding(app, after.findings)?.id).toBe(why === 'silent' ? heldBefore : undefined);
     }
   }),
 );

@@ -1,4 +1,4 @@
-import { type CheckOutcome, checkEach, markNotChecked, PASS, type ReadAws, warn } from '../../../checks/check.ts';
+import { type CheckOutcome, checkEach, fail, markNotChecked, PASS, type ReadAws } from '../../../checks/check.ts';
 import { checkOptionalPart } from '../../../checks/optional.ts';
 import { parseParameterName, readParameterMetadata } from './parameters.ts';
 import { readSecretMetadata } from './secret-metadata.ts';
@@ -26,7 +26,7 @@ const listPlatformSecrets = ({ containerDefinitions }: TaskDefinition): readonly
     ];
   });
 
-/** Warns if the secret of a registry or a log driver is missing. `home-references` reports one that is at home. */
+/** Fails if the secret of a registry or a log driver is missing. `home-references` reports one that is at home. */
 export const checkPlatformSecrets = (
   reader: ReadAws,
   { id, label, region }: RegionalEcsService,
@@ -51,11 +51,11 @@ export const checkPlatformSecrets = (
       const what = `${label}: the ${kind} ${name} for ${user}`;
       if (found === undefined) {
         const fix = `create the ${kind} in ${region}, and make sure that the task definition names it. No task starts without it`;
-        return warn(findingId, `${what} does not exist`, fix);
+        return fail(findingId, `${what} does not exist`, fix);
       }
       const restoreCommand = `aws secretsmanager restore-secret --region ${region} --secret-id ${name}`;
       return 'DeletedDate' in found && found.DeletedDate
-        ? warn(findingId, `${what} is marked for deletion`, restoreCommand)
+        ? fail(findingId, `${what} is marked for deletion`, restoreCommand)
         : PASS;
     });
   });

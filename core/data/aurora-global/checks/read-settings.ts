@@ -16,6 +16,7 @@ const ClusterSchema = v.object({
   ...SharedSettingsSchema.entries,
   BackupRetentionPeriod: v.optional(v.number()),
   Port: v.optional(v.number()),
+  LocalWriteForwardingStatus: v.optional(v.string(), 'disabled'),
   DBClusterParameterGroup: v.optional(v.string(), 'default'),
   DBClusterMembers: v.optional(
     v.array(
@@ -66,6 +67,7 @@ export async function readAuroraSettings(
   return {
     ...shared,
     port: cluster.Port,
+    forwardsLocalWrites: !cluster.LocalWriteForwardingStatus.startsWith('disabl'),
     backupRetention_days: cluster.BackupRetentionPeriod,
     modifyCommand,
     parameterStatuses: [

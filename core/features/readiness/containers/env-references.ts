@@ -1,6 +1,9 @@
+import type { ApplicationConfig } from '../../../base/config/schema.ts';
+import { KIND_TRAITS } from '../../../base/kinds.ts';
 import { type CheckContext, type CheckOutcome, checkEach } from '../../../checks/check.ts';
 import { findCounterpart } from '../../../compute/containers.ts';
 import { checkEachService, readServiceContainers } from '../../../compute/read-containers.ts';
+import { listSwitchesOfKind } from '../../../drivers/switches.ts';
 
 /** A reference to a resource, such as a queue or a cache, in an environment variable of home's tasks. */
 export interface EnvReference {
@@ -18,6 +21,13 @@ export interface EnvReference {
  */
 export const dropUnresolvedNames = (value: string): string =>
   value.replace(/[\w.$()-]+/g, (name) => (name.includes('$(') ? ' ' : name));
+
+/** Returns whether the team's own code runs before users arrive, and so may give the standby's tasks other variables. */
+export const mayChangeVariables = (app: ApplicationConfig): boolean =>
+  listSwitchesOfKind(app, 'function').length > 0 ||
+  [app.steps?.capacity, app.steps?.ready].some((step) =>
+    step?.on.some((kind) => KIND_TRAITS[kind].movesTo === 'standby'),
+  );
 
 /**
  * Calls `evaluate` for each match of `pattern` in the environment variables of home's tasks. This finds the

@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { type CheckContext, type CheckOutcome, checkEach, isReadError, warn } from '../../../checks/check.ts';
+import { type CheckContext, type CheckOutcome, checkEach, fail, isReadError } from '../../../checks/check.ts';
 import { checkOptionalPart } from '../../../checks/optional.ts';
 import { markDeployment } from '../../../checks/withheld-deployments.ts';
 import type { ServiceContainers } from '../../../compute/containers.ts';
 
 /**
- * Warns of environment files in a bucket at home. ECS follows a bucket to its region, so tasks start until home is lost.
+ * Fails for environment files in a bucket at home. ECS follows a bucket to its region, so tasks start until home is lost.
  * The ARN of an object has no region, but S3 names it when it refuses a request in another one.
  */
 export const checkEnvironmentFiles = (
@@ -31,6 +31,6 @@ export const checkEnvironmentFiles = (
 
       const what = `${label}: its environment files are in the bucket ${Bucket} in ${home}, so no task starts while that region is lost`;
       const fix = `copy the files to a bucket in ${standby}, let the execution role read them, and ${changeAction} that names the copies`;
-      return markDeployment(standby, warn(findingId, what, fix));
+      return markDeployment(standby, fail(findingId, what, fix));
     });
   });

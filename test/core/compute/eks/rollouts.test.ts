@@ -66,7 +66,7 @@ test.each([
     'pods that cannot start',
     SOUND,
     observe(1, { readyReplicas: 0, ...NO_QUOTA }),
-    [`warn no-pod web@${STANDBY}`],
+    [`fail no-pod web@${STANDBY}`],
     false,
   ],
 ])('readiness judges %s', async (_, home, standby, expected, isHeld) => {
@@ -76,6 +76,22 @@ test.each([
   expect(passed).toEqual(expected.length === 0 ? ['deployments'] : []);
   expect(findHoldingFinding(APP, findings) !== undefined).toBe(isHeld);
 });
+
+test.each([
+  ['CrashLoopBackOff: web', false, 'fail'],
+  ['CrashLoopBackOff: web', true, 'warn'],
+  ['ImagePullBackOff: web:2', true, 'fail'],
+  ['Unschedulable: no node', false, 'warn'],
+])(
+  'a standby whose only pod shows %s, and needs the writer: %s, is a %s',
+  async (startFailure, needsWriter, verdict) => {
+    const app = { ...APP, verify: { ...APP.verify, needsWriter } };
+    const { findings } = await check(SOUND, { ...observe(1, { readyReplicas: 0 }), startFailure }, { app });
+
+    expect(findings).toMatchObject([{ verdict, id: `no-pod web@${STANDBY}` }]);
+    expect(findHoldingFinding(app, findings)).toBeUndefined();
+  },
+);
 
 test('pods that need the writer finish no rollout in the idle region, which is no finding', async () => {
   const app = { ...APP, verify: { ...APP.verify, needsWriter: true } };

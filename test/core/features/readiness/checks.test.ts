@@ -77,6 +77,12 @@ describe.each(
         );
         continue;
       }
+      // `database-proxies` makes the same reads, and reports their failure.
+      if (id === 'database-names' && action.startsWith('rds:DescribeDBProxy')) {
+        const outcomes = await runCheckWith(check, { ...HEALTHY_ANSWERS, [action]: {} });
+        expect(listNotChecked(outcomes).join()).toContain('because a read failed');
+        continue;
+      }
       for (const why of ['denied', 'silent'] as const) {
         const answers = fakeAnswers(HEALTHY_ANSWERS);
         const read: ReadAws = (question) =>
