@@ -54,8 +54,8 @@ const drawReadiness = (random: Random, within_min: number): PlannedTrouble => ({
 });
 
 /**
- * Lets home's faults of a partial outage come once or twice, perhaps with short recoveries, before home is lost. Half
- * of these stories begin with a run of readiness that leaves a read unanswered.
+ * Lets home's faults of a partial outage come once or twice, perhaps with short recoveries, before home is lost. The
+ * story begins with a run of readiness that leaves a read unanswered.
  */
 function drawGradualLoss(random: Random, { troubles }: Act): Act {
   const faults = troubles.map(({ what }) => what).filter(isHomeOutage);
@@ -70,10 +70,10 @@ function drawGradualLoss(random: Random, { troubles }: Act): Act {
     ...PLAIN_ACT,
     notice_min: lost_min + NOTICE_MINUTES,
     troubles: [
+      { ...PLAIN_TROUBLE, what: 'readiness-read-fails' },
       ...repeat(spells, planSpell).flat(),
       drawReadiness(random, lost_min + 1),
       { what: 'home-lost', at: 'before', after_s: spells * period_s, lasts_min: 25 },
-      ...(random.next() < 1 / 2 ? [{ ...PLAIN_TROUBLE, what: 'readiness-read-fails' }] : []),
     ],
   };
 }
