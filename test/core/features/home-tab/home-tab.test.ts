@@ -275,3 +275,15 @@ test.each([
   const ledger = { operations: [], messageUrl: undefined, lockEvents: [], records };
   expect(listRows(buildOverview('shop', app, TEAM_CONFIG, ledger, timeAt(30)))[0]?.text).toContain(text);
 });
+
+test.each<[string, PlacementScene, string, boolean]>([
+  ['all is quiet', {}, '2027-02-18', true],
+  ['the drill is due, and has its row', {}, '2026-11-19', false],
+  ['home is lost', { home: 'lost' }, '2027-02-18', false],
+])('the subtitle of the Home tab names the next drill only where it helps: %s', (_, scene, due, isShown) => {
+  const overview = overviewOf('shop', scene);
+  const verdict = { answer: 'ready', reasons: [], notChecked: [] } as const;
+  const drills = { ...overview.drills, passed: { operation: 'drill-shop-1', on: '2026-08-21' }, due };
+  const subtitle = JSON.stringify(render([{ ...overview, drills, verdict }], 'ana').blocks[1]);
+  expect(subtitle.includes(' drill: shop, Thursday')).toBe(isShown);
+});
