@@ -94,11 +94,15 @@ const VERIFY = {
   detail: '',
 } as const;
 
-const formatChanged = (changes: Partial<RehearsalResult>): string =>
+const formatChanged = (changes: Partial<RehearsalResult>, areWritesUntried = false): string =>
   formatRehearsal(
     { ...RESULT, steps: [VERIFY], ...changes },
-    { layout: PIPE_LAYOUT, people: {}, isVerbose: false, reported: undefined },
+    { layout: PIPE_LAYOUT, people: {}, isVerbose: false, reported: undefined, areWritesUntried },
   );
+
+test('without a test write, the verdict claims only the health check', () => {
+  expect(formatChanged({}, true)).toContain('shop passes its health check in us-west-2.');
+});
 
 test('the verdict says that users are served only if Muster verified it, and they still are', () => {
   expect(formatChanged({})).toContain('SUCCEEDED in the simulator: shop serves users from us-west-2.');

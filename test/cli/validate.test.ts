@@ -46,3 +46,13 @@ test('validate says what a file without a mode allows', async () => {
   );
   log.mockRestore();
 });
+
+test('validate names an application that lacks a test write, and still accepts the file', async () => {
+  const file = join(FOLDER, 'untried.yaml');
+  writeFileSync(file, readFileSync('examples/configs/aurora.yaml', 'utf8').replace(/ +writeUrl.*\n/, ''));
+  const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+
+  expect(await validateCommand(['--config', file])).toBe(0);
+  expect(log.mock.calls.join()).toMatch(/store will not be known to be ready: .*Add verify\.writeUrl/s);
+  log.mockRestore();
+});

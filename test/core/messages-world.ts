@@ -55,7 +55,7 @@ applications:
       ttl_s: 60
       home: { target: east.elb.example.com, zoneId: Z35SXDOTRQ7X7K }
       standby: { target: west.elb.example.com, zoneId: Z1H1FL5HABSF5 }
-    verify: { healthUrl: https://shop.example.com/health, resolvers: [1.1.1.1] }
+    verify: { healthUrl: https://shop.example.com/health, writeUrl: https://shop.example.com/write, resolvers: [1.1.1.1] }
 `;
 
 function configOf(yaml = YAML): Config {
@@ -66,6 +66,17 @@ function configOf(yaml = YAML): Config {
 
 /** A team of four people, and their application `shop` with two services. */
 export const TEAM_CONFIG = configOf();
+
+/** Returns the operation as if muster.yaml had had no `verify.writeUrl`. */
+export function withoutWriteUrl(operation: Operation): Operation {
+  const { request } = operation;
+  const { app } = request.terms;
+  if (app === undefined) return operation;
+
+  const { writeUrl: _, ...verify } = app.verify;
+  return { ...operation, request: { ...request, terms: { ...request.terms, app: { ...app, verify } } } };
+}
+
 /** The id of the operation that `OperationStreams` records by default. */
 export const OPERATION_ID = 'promote-shop-20261120-2314-7f3a';
 

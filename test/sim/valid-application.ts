@@ -255,7 +255,7 @@ const fullApplication = (of: Surroundings): fc.Arbitrary<Json> => {
     steps: ownSteps(of),
     cost: fc.constant(COST),
     readiness: fc.constant({
-      leaveOut: ['ttl', 'needs-home', 'standby-seen', 'last-drill'].map((check) => ({
+      leaveOut: ['ttl', 'needs-home', 'standby-seen', 'last-drill', 'test-write'].map((check) => ({
         check,
         why: 'it is meant to be so',
       })),

@@ -198,7 +198,7 @@ function renderRow(row: Row): readonly Block[] {
   const isShared = row.length === 1 || (userStates.size === 1 && !hasMoveTakenOver(newest.progress));
   const holdsForAll = newest.newerAlert === undefined && isShared;
   const { users } = getAlertClaims(newest.event);
-  // Recovered applications share a row, wherever each serves its users.
+  // Recovered applications share a row, wherever each runs.
   const areRegionsAlike = row.every(
     ({ event }) => getAlertClaims(event).users?.regions.join() === users?.regions.join(),
   );

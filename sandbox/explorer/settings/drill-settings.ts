@@ -3,7 +3,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { changeShop } from '../../rehearsal/scenarios/aws.ts';
 import { inShop, NO_PARTS } from './define-setting.ts';
 
-const RISKS = ['needs-home', 'standby-seen', 'last-drill'] as const;
+const RISKS = ['needs-home', 'standby-seen', 'last-drill', 'test-write'] as const;
 
 const addToDrill =
   (keys: Partial<DrillConfig>) =>
@@ -21,12 +21,16 @@ export const DRILL_SETTINGS = {
   },
   /** Lets a drill start new tasks. */
   drillStarts: { values: [false, false, true], isUnpaired: true, configure: addToDrill({ scaleOut_percent: 25 }) },
-  /** Accepts a risk in `readiness.leaveOut`. That changes the verdict. With `last-drill`, no page holds a move. */
+  /**
+   * Accepts a risk in `readiness.leaveOut`. That changes the verdict. With `last-drill`, no page holds a move. With only
+   * `test-write`, the application has no `verify.writeUrl`.
+   */
   acceptedRisk: {
     values: [...NO_PARTS, ...RISKS, 'all'],
     isUnpaired: true,
     isDrawnLast: true,
-    configure: inShop((_, value) => ({
+    configure: inShop(({ verify: { writeUrl: _, ...verify } }, value) => ({
+      ...(value === 'test-write' && { verify }),
       readiness: {
         leaveOut: RISKS.filter((risk) => value === risk || value === 'all').map((check) => ({ check, why: 'agreed' })),
       },

@@ -21,3 +21,18 @@ test('applications whose records arrive in different minutes get the same advice
   expect(waits.map(({ area }) => area)).toEqual(['application shop', 'application blog']);
   expect(waits[0]?.todo).toBe(waits[1]?.todo);
 });
+
+test('before a deployment, doctor warns of a missing test write', async () => {
+  const config = buildTestConfig();
+  expect((await judgeApplications(config)).findings).toEqual([]);
+
+  delete config.applications['shop']?.verify.writeUrl;
+  expect((await judgeApplications(config)).findings).toMatchObject([
+    {
+      status: 'warn',
+      unproven: 'shop',
+      means: 'shop is not known to be ready',
+      todo: expect.stringContaining('verify.writeUrl'),
+    },
+  ]);
+});

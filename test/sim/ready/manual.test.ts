@@ -16,7 +16,7 @@ import type { Team } from './team.ts';
 const STANDBY = 'eu-central-1';
 const HEADER = { verify: { regionHeader: 'x-region' } };
 const NAMES_USERS_REGION =
-  /(users from|sent to|(healthy|again|users|down)\*? in|runs in|moved to|at home in) (eu-|neither)|-1 (has not served|serves) users|-1:\* users/;
+  /(users from|sent to|(healthy|again|users|down|check|passes)\*? in|runs in|moved to|at home in) (eu-|neither)|-1 (has not served|serves) users|-1 passes its|-1:\* users/;
 const OFFERS_MOVE = /\/dr (promote|failback)|muster (promote|failback)|\[(Open promote|Open failback|Promote)/;
 
 function readPosts({ config, world }: Team): string {
@@ -67,8 +67,10 @@ test.each([
   await team.pass(420);
   expect(readTruth(team.world, team.app)).toMatchObject({ failingShare: 0, committedIn: [STANDBY, STANDBY] });
   const after = await readEverything(team);
-  expect(after).toContain(isLocated ? `*store serves users from ${STANDBY},* its standby` : '*store serves users.*');
-  expect(after).toContain('store is healthy again');
+  expect(after).toContain(
+    isLocated ? `*store passes its health check in ${STANDBY},* its standby` : '*store passes its health check.*',
+  );
+  expect(after).toContain('store passes its health check again');
   expect(after).not.toMatch(/If you move it now|open alert/);
   expect(before + during + after).not.toMatch(OFFERS_MOVE);
   if (!isLocated) expect(before + during + after).not.toMatch(NAMES_USERS_REGION);
@@ -93,7 +95,7 @@ test('behind a proxy, Muster warns of its blind spot, names no region and refuse
 
 test('users are served if the proxy answers, although the load balancers are closed', async () => {
   const team = await deployManual(true, { changes: { closed: 'drop' } });
-  expect(await readView(team, 'status')).toContain('*store serves users.*');
+  expect(await readView(team, 'status')).toContain('*store passes its health check.*');
   // Failing or unknown users would give the application a worse state.
   for (const view of ['list', 'tab'] as const)
     expect(await readView(team, view)).toMatch(/Not known to be ready:\*? store/);
@@ -116,7 +118,9 @@ test('behind a proxy, users are not called served if only the writer and the ser
   setRecord(team, { region: team.app.config.home });
   await team.pass(420);
   for (const view of ['status', 'list', 'tab'] as const)
-    expect(await readView(team, view)).not.toMatch(/\*store serves users|Both serve users|Served/);
+    expect(await readView(team, view)).not.toMatch(
+      /\*store (serves users|passes its)|Both (serve|pass)|Served|Health check passes/,
+    );
   expect(await readView(team, 'status')).toContain('users may not have followed the writer');
   expect(await typeCommand(team, 'drill store')).not.toMatch(OFFERS_MOVE);
 });

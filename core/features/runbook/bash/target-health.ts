@@ -72,6 +72,6 @@ check_target() {
   has_command curl || obstacle='curl is not installed here'
   [ -z "$obstacle" ] || { log "NOT CHECKED: the application in $TO, because $obstacle" && return; }
   await_target && await_entrance_targets && return
-  confirm "DO NOT MOVE: $APP fails in $TO, as shown above, while $FROM serves users. Repair it first, unless the move itself does." "$TO"
+  confirm "DO NOT MOVE: $APP fails in $TO, as shown above, while it passes in $FROM. Repair it first, unless the move itself does." "$TO"
 }
 `;

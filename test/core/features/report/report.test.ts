@@ -18,6 +18,7 @@ import {
   requestedPromote,
   runningPromote,
   TEAM_CONFIG,
+  withoutWriteUrl,
 } from '../../messages-world.ts';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -288,4 +289,16 @@ describe('the HTML report', () => {
       expect(drawn).not.toMatch(/NaN|Infinity|undefined/);
     }
   });
+});
+
+test('without a test write, the report claims only the health check, and keeps its hash', () => {
+  const streams = endedPromote();
+  const history = { events: streams.events(), votes: [], headMac: 'mac' };
+  const [tried, untried] = [streams.operation(), withoutWriteUrl(streams.operation())].map((operation) =>
+    buildReport(operation, history, TEAM_CONFIG, { findings: [], pastRuns: [] }, digest),
+  );
+
+  expect(tried?.criteria.at(-1)).toMatchObject({ name: 'Served and verified from outside', verdict: 'met' });
+  expect(untried?.criteria.at(-1)).toMatchObject({ name: 'Passes its health check from outside', verdict: 'met' });
+  expect(untried?.contentHash).toBe(tried?.contentHash);
 });

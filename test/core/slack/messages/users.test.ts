@@ -12,7 +12,13 @@ import { listPlacementEvents } from '../../../../lambdas/reconciler/record-place
 import { PUT_FLAG } from '../../acts.ts';
 import { getShop } from '../../fixture.ts';
 import { renderAsText } from '../../messages-text.ts';
-import { OperationStreams, runningPromote, TEAM_CONFIG, type TopologyScene } from '../../messages-world.ts';
+import {
+  OperationStreams,
+  runningPromote,
+  TEAM_CONFIG,
+  type TopologyScene,
+  withoutWriteUrl,
+} from '../../messages-world.ts';
 import { buildPlacement, HOME, type PlacementScene as Placed, STANDBY } from '../../placements.ts';
 
 /** Home serves its users, and people move them all the same. */
@@ -22,6 +28,8 @@ const approved = (choice: 'proposed' | 'failover'): OperationStreams =>
   new OperationStreams().draft(HEALTHY).pass(20).request('maintenance', choice).pass(3).ask().pass(60).approve();
 
 const sentenceOf = (streams: OperationStreams): string | undefined => describeUsers(streams.operation())?.sentence;
+const untriedSentenceOf = (streams: OperationStreams): string | undefined =>
+  describeUsers(withoutWriteUrl(streams.operation()))?.sentence;
 const observe = (streams: OperationStreams, scene: Placed): OperationStreams =>
   streams.pass(30).op('users-observed', { ...summarizeUsers(buildPlacement(scene)), at: streams.now });
 const INTERRUPTED = /^Users were served at .*\. The move interrupts their writes\.$/;
@@ -180,7 +188,8 @@ test('reports that users write to the old database when home recovers after a de
   });
   expect(wasOldDatabaseWritten(asDetach(wakeHome()))).toBe(true);
   // After a failover, they are served only if their writes reach the new writer.
-  expect(sentenceOf(wakeHome())).toBe('Users are served in us-east-1.');
+  expect(sentenceOf(wakeHome())).toBe('Users may not be served.');
+  expect(untriedSentenceOf(wakeHome())).toBe('The health check passes in us-east-1.');
   expect(wasOldDatabaseWritten(wakeHome().operation())).toBe(false);
 });
 
@@ -196,7 +205,7 @@ test.each<[string, (streams: OperationStreams) => OperationStreams]>([
   ['confirmation', (streams) => streams.op('fence-observed', { fence: 'fenced', detail: 'nothing runs' })],
 ])('stops reporting users as served at home after the reconciler’s fence %s', (_, fence) => {
   const fenced = fence(wakeHome().pass(1));
-  expect(sentenceOf(fenced)).toMatch(INTERRUPTED);
+  expect(untriedSentenceOf(fenced)).toMatch(/^The health check passed at .*\. The move interrupts users’ writes\.$/);
   expect(describeUsers(asDetach(fenced))).toEqual({
     sentence: expect.stringMatching(/^Users wrote to the old database in us-east-1 at .*\. The new one lacks those/),
     claims: {},
