@@ -36,6 +36,7 @@ import { withQueueFaults } from './draw-queue-faults.ts';
 import { withRefusedPages } from './draw-refused-pages.ts';
 import { withRefusingHome } from './draw-refusing-home.ts';
 import { withRestoredDatabase } from './draw-restored-database.ts';
+import { withUnlistedRoute } from './draw-unlisted-route.ts';
 import { withUnstoppedHome } from './draw-unstopped-home.ts';
 import { withWaves } from './draw-waves.ts';
 import { withWorkByHand } from './draw-work-by-hand.ts';
@@ -190,7 +191,8 @@ function drawRunOfMainEntrance(target: Target, seed: string): Run {
   const withCut = withUnstoppedHome(seeded(`unstopped-home/${seed}`), withRelease, isPossible);
   const withWork = withWorkByHand(seeded(`work-by-hand/${seed}`), withCut, isPossible);
   const withRestore = withRestoredDatabase(seeded(`restored-database/${seed}`), withWork, isPossible);
-  const withRefusals = withRefusingHome(seeded(`refusing-home/${seed}`), withRestore, app);
+  const withRoute = withUnlistedRoute(seeded(`unlisted-route/${seed}`), withRestore, isPossible);
+  const withRefusals = withRefusingHome(seeded(`refusing-home/${seed}`), withRoute, app);
   const withAnswer = withLateAnswer(seeded(`late-answer/${seed}`), withRefusals, isPossible);
   return withRefusedPages(seeded(`refused-pages/${seed}`), withAnswer);
 }

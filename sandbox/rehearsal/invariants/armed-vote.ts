@@ -113,13 +113,15 @@ function wasReady({ name, config }: RunningApplication, at_ms: number, { world, 
   // The check `armed` and home's deployments say nothing of the standby. No further or omitted entrance may hold the main one.
   // Too few hosts still serve some users, and people can add more during the move.
   // So does a standby with one wrong address, and a promote may end the failure of a pod or a proxy.
+  // A missing route or certificate fails only some requests, and a lost home fails them all.
   const failures = state?.findings
     .filter(({ verdict, entrance }) => verdict === 'fail' && entrance === undefined)
     .filter(({ id }) => !/^(home-bucket|task-address|no-pod|unavailable-target) /.test(id))
     .filter(
       ({ checks, id }) => checks.join() !== 'deployments' || !new RegExp(`^failed \\S+@${config.home}$`).test(id),
     );
-  return isRecent && failures?.every(({ checks }) => ['armed', 'entrances', 'hosts'].includes(checks.join())) === true;
+  const excused = ['armed', 'entrances', 'hosts', 'listener-rules', 'name-certificates'];
+  return isRecent && failures?.every(({ checks }) => excused.includes(checks.join())) === true;
 }
 
 const countRequests = (name: string, at_ms: number, { world, book }: Scene): number =>

@@ -16,8 +16,7 @@ beforeAll(async () => {
 });
 afterAll(() => cli.close());
 
-const NOT_CHECKED =
-  'skipped: not checked: the user data and variables of its instances; the subnets of batch; further load balancers of batch, whose target group is not known';
+const NOT_CHECKED = 'skipped: not checked: the user data and variables of its instances; the subnets of batch';
 
 const listTroubles = async (changed = app) =>
   (await runDoctor(changed)).flatMap(({ status, what }) => (status === 'ok' ? [] : `${status}: ${what}`));

@@ -145,7 +145,6 @@ test.each<[string, AccountSetup['config']]>([
     expect.stringMatching(/^for the database kind rds-replica/),
     'the user data and variables of its instances',
     expect.stringMatching(/^for the service kind ec2/),
-    'further load balancers of orders, whose target group is not known',
     'the subnets of web',
     'the subnets of orders',
     unseenDatabase,

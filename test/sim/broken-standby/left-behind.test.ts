@@ -1,5 +1,6 @@
 import { parse } from 'valibot';
 import { expect, test } from 'vitest';
+import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { type CheckContext, ReadError, type ReadRequest } from '../../../core/checks/check.ts';
 import { runCheck } from '../../../core/checks/run.ts';
 import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
@@ -71,14 +72,22 @@ test('a name for each customer gives ten findings, and the plan counts all', asy
   ).toEqual([expect.stringContaining('and 37 more.')]);
 });
 
-test('a service whose target group is unknown is listed as not checked', () =>
-  checkAccount({ config: EC2 }, async (context) => {
-    const services = context.app.services.map((one) =>
-      one.kind === 'ec2' ? { ...one, home: { group: one.home.group } } : one,
-    );
-    const { notChecked } = await check({ ...context, app: { ...context.app, services } });
-    expect(notChecked).toContain('further load balancers of web, whose target group is not known');
-  }));
+test.each([
+  ['function', ['further load balancers of web, whose target group is not known']],
+  ['ec2', []],
+])(
+  'a service of the kind %s without targetGroupArn is "not checked" only if AWS does not list its groups',
+  (kind, texts) =>
+    checkAccount({ config: EC2 }, async (context) => {
+      const services = context.app.services.map((one) =>
+        one.kind === 'ec2' && one.name === 'web'
+          ? ({ ...one, kind, home: { group: one.home.group } } as ServiceConfig)
+          : one,
+      );
+      const { notChecked } = await check({ ...context, app: { ...context.app, services } });
+      expect(notChecked?.filter((text) => text.includes('of web'))).toEqual(texts);
+    }),
+);
 
 test('the fix of a stranded name advises no sixth further entrance', () =>
   checkAccount(STRANDED, async (context) => {
