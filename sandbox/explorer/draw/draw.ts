@@ -15,6 +15,7 @@ import { canHappen, STORY_TROUBLES } from '../troubles.ts';
 import { withBrokenPage } from './draw-broken-page.ts';
 import { withBrokenRelease } from './draw-broken-release.ts';
 import { withBusyDatabase } from './draw-busy-database.ts';
+import { withCopiedVariables } from './draw-copied-variables.ts';
 import { withDeletedDigest } from './draw-deleted-digest.ts';
 import { withDeniedRead } from './draw-denied-read.ts';
 import { withEntranceFault } from './draw-entrance-fault.ts';
@@ -191,7 +192,8 @@ function drawRunOfMainEntrance(target: Target, seed: string): Run {
   const withCut = withUnstoppedHome(seeded(`unstopped-home/${seed}`), withRelease, isPossible);
   const withWork = withWorkByHand(seeded(`work-by-hand/${seed}`), withCut, isPossible);
   const withRestore = withRestoredDatabase(seeded(`restored-database/${seed}`), withWork, isPossible);
-  const withRoute = withUnlistedRoute(seeded(`unlisted-route/${seed}`), withRestore, isPossible);
+  const withCopy = withCopiedVariables(seeded(`copied-variables/${seed}`), withRestore, isPossible);
+  const withRoute = withUnlistedRoute(seeded(`unlisted-route/${seed}`), withCopy, isPossible);
   const withRefusals = withRefusingHome(seeded(`refusing-home/${seed}`), withRoute, app);
   const withAnswer = withLateAnswer(seeded(`late-answer/${seed}`), withRefusals, isPossible);
   return withRefusedPages(seeded(`refused-pages/${seed}`), withAnswer);

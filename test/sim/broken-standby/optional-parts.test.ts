@@ -81,7 +81,7 @@ const runCheck = (id: ReadinessCheckId, setup: AccountSetup) => checkAccount(set
 test.each(PARTS)('"%s" is found, and the sound set-up passes', async (finds, id, _, broken, sound) => {
   const problems = listProblems(await runCheck(id, broken));
   expect(problems).toContainEqual(expect.objectContaining({ what: expect.stringContaining(finds) }));
-  // Muster only guesses a group's subnets. Without any other of these parts, no task starts.
+  // A group that lacks addresses still runs some instances. Without any other of these parts, no task starts.
   expect(new Set(problems.map(({ verdict }) => verdict))).toEqual(new Set([id === 'zones' ? 'warn' : 'fail']));
 
   const outcomes = await runCheck(id, sound);

@@ -9,8 +9,9 @@ import { DIFFERENCES } from './differences.ts';
 import { LEFT_BEHIND } from './left-behind.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
 import { UNLIKE_TWINS } from './twins.ts';
+import { WRONG_VARIABLES } from './variables.ts';
 
-const BREAKS = [...MISSING_PARTS, ...CHANGED_PARTS, ...DIFFERENCES, ...UNLIKE_TWINS];
+const BREAKS = [...WRONG_VARIABLES, ...MISSING_PARTS, ...CHANGED_PARTS, ...DIFFERENCES, ...UNLIKE_TWINS];
 /** With a second service and store, the audit cannot take the only part of a kind. */
 const OTHER_PARTS = [buildPart('service', 'shop'), buildPart('store', 'shop')];
 
@@ -27,6 +28,8 @@ test.each<[ReadinessCheckId, string]>([
   ['roles', 'service web'],
   ['service-settings', 'service web'],
   ['zones', 'service web'],
+  ['database-names', 'service web'],
+  ['bucket-names', 'service web'],
   ['tables', 'store carts'],
   ['kms-keys', 'database'],
   ['instance-class', 'database'],

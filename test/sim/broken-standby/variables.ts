@@ -49,7 +49,7 @@ export const WRONG_VARIABLES: readonly Break[] = [
   ],
   ['database-names', 'fail: DB_HOST of web in us-west-2 names a reader', useReader(HOME_WRITER)],
   ['home-references', 'warn: OLD_DB_HOST of web names us-east-1', LEFTOVER],
-  ['bucket-names', 'fail: No variable names its copy', withBuckets({ UPLOADS_BUCKET: 'uploads' })],
+  ['bucket-names', 'fail: and none names its copy', withBuckets({ UPLOADS_BUCKET: 'uploads' })],
   [
     'bucket-names',
     'warn: OLD_BUCKET of web in us-west-2 names the bucket uploads',

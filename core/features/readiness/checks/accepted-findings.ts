@@ -1,11 +1,20 @@
 import { type CheckOutcome, PASS, type ReadinessCheck, skip, warn } from '../../../checks/check.ts';
 import { runCheckInAnyMode } from '../../../checks/run.ts';
+import { bucketNamesCheck } from '../containers/bucket-names.ts';
 import { listenerRulesCheck } from '../requests/listener-rules.ts';
 import { nameCertificatesCheck } from '../requests/name-certificates.ts';
+import { databaseNamesCheck } from './database-names.ts';
 import { otherServicesCheck } from './other-services.ts';
+import { checkWriterAddress } from './writer-address.ts';
 
 /** The checks whose findings have a name for `readiness.accept`. */
-const NAMING_CHECKS: readonly ReadinessCheck[] = [listenerRulesCheck, nameCertificatesCheck, otherServicesCheck];
+const NAMING_CHECKS: readonly ReadinessCheck[] = [
+  listenerRulesCheck,
+  nameCertificatesCheck,
+  otherServicesCheck,
+  bucketNamesCheck,
+  { ...databaseNamesCheck, run: checkWriterAddress },
+];
 
 /** Returns whether a check may have missed this name, because it has skipped that part or could not read it. */
 function mayHide(outcome: CheckOutcome, name: string): boolean {

@@ -52,7 +52,7 @@ export function findHomeBuckets(context: CheckContext, containers: readonly Cont
 
 export const bucketNamesCheck: ReadinessCheck = {
   id: 'bucket-names',
-  place: { side: 'standby' },
+  place: { partKind: 'service', side: 'standby' },
   title: 'Buckets that the standby’s tasks and pods name',
   why: 'A task that names only home’s bucket can neither read nor store files while home is lost, although the standby has a copy.',
   run: async (context) => {
@@ -63,10 +63,8 @@ export const bucketNamesCheck: ReadinessCheck = {
       const findings = findHomeBuckets(context, containers).map(({ variable, home, standby, mayBeUnused }) => {
         const name = `${service.name}/${variable}`;
         const id = `home-bucket ${name} ${home}`;
-        const effect = mayBeUnused
-          ? 'If that variable is in use, requests for its files'
-          : 'No variable names its copy, so requests for its files';
-        const what = `the variable ${variable} of ${service.name} in ${app.standby} names the bucket ${home} in ${app.home}. ${effect} fail while that region is lost`;
+        const effect = mayBeUnused ? 'and if the task uses that one,' : 'and none names its copy, so';
+        const what = `the variable ${variable} of ${service.name} in ${app.standby} names the bucket ${home} in ${app.home}, ${effect} requests for files fail while that region is lost`;
         const fix = `point it at ${standby}. If that is intended, add ${name} to readiness.accept`;
         return findAccepted(app, name, id) ?? markDeployment(app.standby, (mayBeUnused ? warn : fail)(id, what, fix));
       });

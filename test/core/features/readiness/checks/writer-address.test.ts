@@ -120,7 +120,7 @@ async function check(standby: Variables, setup: Setup = {}): Promise<Readiness> 
   };
 
   const context = { appName: 'shop', app, fleet: { shop: app }, read, now: NOW };
-  const ids = (['database-names', 'bucket-names', 'home-references'] as const).filter(
+  const ids = (['database-names', 'bucket-names', 'home-references', 'accepted-findings'] as const).filter(
     (id) => !app.readiness?.leaveOut.some((one) => one.check === id),
   );
   const results = await Promise.all(
@@ -247,6 +247,7 @@ const BUCKETS: readonly Case[] = [
   ['a name that Kubernetes completes', '', { STAGE: SECRET, UPLOADS_BUCKET: 'shop$(STAGE)' }],
   ['both buckets', 'warn', { OLD_BUCKET: 'shop', UPLOADS_BUCKET: 'shop-dr' }],
   ['home’s bucket, with a step before users arrive', 'warn', { UPLOADS_BUCKET: 'shop' }, withStep('ready')],
+  ['the copy, with an outdated entry in readiness.accept', 'warn', { BUCKET: 'shop-dr' }, ACCEPTED('web/BUCKET')],
   ['an accepted bucket', '', { UPLOADS_BUCKET: 'shop' }, ACCEPTED('web/UPLOADS_BUCKET')],
 ];
 
