@@ -6,7 +6,7 @@ import type { World } from '../../world/world.ts';
 import type { Trouble } from '../stage.ts';
 
 /** A service that muster.yaml lacks, in one region. */
-export interface UnlistedService {
+interface UnlistedService {
   readonly start: () => void;
   readonly stop: () => void;
 }

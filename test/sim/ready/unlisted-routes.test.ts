@@ -39,7 +39,7 @@ test('a route’s finding survives the loss of home, and ends once people start 
   expect(brokenRules).toEqual([]);
 });
 
-test('a failback names a service that only production has got since the promote', async () => {
+test('a failback names a service that people have stopped at home since the promote', async () => {
   const brokenRules = await tellStory(buildShape(['no-db', 'asg', 'record']), async (story) => {
     const { home, standby } = addCheckout(story);
     standby.start();

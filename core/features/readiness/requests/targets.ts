@@ -8,7 +8,7 @@ import { isWorkerService } from '../../../plan/capacity/capacity-calls.ts';
 import type { Router } from './routes.ts';
 import { forwardsTo, type RoutingRule } from './rules.ts';
 
-export interface TargetCounts {
+interface TargetCounts {
   readonly registered: number;
   readonly serving: number;
 }
