@@ -14,7 +14,7 @@ const QUIET_HOURS = Number(process.env['QUIET_HOURS'] ?? 0);
 const START_MS = Date.parse('2026-11-20T08:14:00Z');
 /** The warnings that follow from an example's design: a cold standby behind an accelerator, without a certificate. */
 const FIRST_WARNINGS: Readonly<Record<string, RegExp>> = {
-  'accelerator.yaml': /^warn: (Global Accelerator avoids eu-central-1|verify.healthUrl uses http:)/,
+  'accelerator.yaml': /^warn: (Global Accelerator avoids eu-central-1|verify.(health|write)Url uses http:)/,
 };
 
 const COLD_FILES = ['accelerator.yaml', 'database-name.yaml', 'eks.yaml'];

@@ -67,10 +67,13 @@ test.each([
   await team.pass(420);
   expect(readTruth(team.world, team.app)).toMatchObject({ failingShare: 0, committedIn: [STANDBY, STANDBY] });
   const after = await readEverything(team);
-  expect(after).toContain(
-    isLocated ? `*store passes its health check in ${STANDBY},* its standby` : '*store passes its health check.*',
-  );
-  expect(after).toContain('store passes its health check again');
+  // The mode `drill` sends no test write, which matters only with a database.
+  const [claim, recovery] =
+    'database' in keys
+      ? ['serves users from', 'is healthy again']
+      : ['passes its health check in', 'passes its health check again'];
+  expect(after).toContain(isLocated ? `*store ${claim} ${STANDBY},* its standby` : '*store passes its health check.*');
+  expect(after).toContain(`store ${recovery}`);
   expect(after).not.toMatch(/If you move it now|open alert/);
   expect(before + during + after).not.toMatch(OFFERS_MOVE);
   if (!isLocated) expect(before + during + after).not.toMatch(NAMES_USERS_REGION);
