@@ -15,6 +15,9 @@ export const recordProgress = ({ step: { definition }, deps, operation }: Attemp
     data: { step: definition.id, ...progress },
   });
 
+const formatEvidence = (progress: Progress | undefined): string =>
+  [progress?.failing, ...(progress?.shortages ?? []).flatMap(({ service, count }) => [service, count])].join();
+
 /** Records the reason for the step's wait if a progress update is due. Returns whether it wrote an event. */
 export async function recordProgressIfDue(
   attempt: Attempt,
@@ -24,15 +27,18 @@ export async function recordProgressIfDue(
   if (state === undefined) return false;
   const [read, shownRead] = [progress.failedRead, state.progress?.failedRead];
   const hasReadChanged = read?.call !== shownRead?.call || read?.isBlocking !== shownRead?.isBlocking;
-  if (isAskingAboutStall(state) && !(hasReadChanged && read?.isBlocking)) return false;
+  // The last report decides what a promote that ends here shows against the standby.
+  const hasEvidenceChanged = progress.isStalled === true && formatEvidence(progress) !== formatEvidence(state.progress);
+  if (isAskingAboutStall(state) && !hasEvidenceChanged && !(hasReadChanged && read?.isBlocking)) return false;
   const now_ms = attempt.deps.getNow_ms();
   const lastReportedAt = [state.startedAt, state.resumedAt, state.progress?.at]
     .flatMap((at) => at ?? [])
     .sort()
     .at(-1);
-  const interval_s = hasReadChanged
-    ? MIN_PROGRESS_INTERVAL_S
-    : getProgressInterval_s(attempt.operation.inFlight, secondsSince(state.startedAt, now_ms));
+  const interval_s =
+    hasReadChanged || hasEvidenceChanged
+      ? MIN_PROGRESS_INTERVAL_S
+      : getProgressInterval_s(attempt.operation.inFlight, secondsSince(state.startedAt, now_ms));
   if (secondsSince(lastReportedAt, now_ms) < interval_s) return false;
   await recordProgress(attempt, progress);
   return true;

@@ -1,20 +1,9 @@
-import { findPlannedInstance } from '../../../core/data/added-instance.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findInstanceReadyTime, isAwaitingInstance } from '../../../core/engine/awaited-instance.ts';
 import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 
 /** Effectively unlimited, because `promote-database` has its own limit for the instance and then asks people. */
 const MAX_INSTANCE_WAIT_S = 24 * 3600;
-
-const findInstanceReadyTime = ({ notes }: Operation): string | undefined =>
-  notes.find(({ note }) => note.kind === 'instance-serves')?.at;
-
-/** Returns whether home is reachable, and the standby cluster has no instance for Aurora to promote yet. Pure. */
-export const isAwaitingInstance = (operation: Operation): boolean =>
-  findPlannedInstance(operation.plan, 'before-move') !== undefined &&
-  operation.facts.verdict !== 'lost' &&
-  operation.steps.get('promote-database')?.status !== 'done' &&
-  findInstanceReadyTime(operation) === undefined;
 
 /** Returns a context whose `elapsed_s` excludes the wait for the instance, so that time limits start after it. */
 function excludeInstanceWait(context: StepContext): StepContext {

@@ -3,6 +3,7 @@ import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { shortenKeepingCause } from '../../../core/base/shorten.ts';
 import { isRescueMove } from '../../../core/engine/entrances.ts';
+import { isAskingAboutStall } from '../../../core/engine/runner/stall.ts';
 import { secondsSince } from '../../../core/engine/runner/waiting.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -31,7 +32,8 @@ export async function observeStartingServices(
     observeStandbyServices(context, previous, isRescueMove(operation)),
     previous?.observation,
   );
-  if (secondsSince(state?.startedAt, now_ms) < EXPLAIN_AFTER_S || state?.status === 'paused') return observations;
+  const isResting = state?.status === 'paused' && !isAskingAboutStall(state);
+  if (secondsSince(state?.startedAt, now_ms) < EXPLAIN_AFTER_S || isResting) return observations;
   return Promise.all(
     observations.map(async (observation, index) => {
       const service = app.services[index];

@@ -66,3 +66,19 @@ test('a step paused as stalled keeps retrying and resumes when it succeeds', asy
     pause: undefined,
   });
 });
+
+test('a step paused as stalled records its progress only if its evidence has changed', async () => {
+  const shortages = [{ service: 'web', count: 2 }];
+  const looked = eventAt({ type: 'step-looked', by, data: { step, says: 'late', isStalled: true, shortages } }, 190);
+  const findProgress = async (evidence: object) =>
+    (await attempt([WRITER_MOVED, looked, ASKED], { ...STALLED, evidence }))?.progress;
+
+  expect(await findProgress({ shortages })).toMatchObject({ says: 'late' });
+  expect(await findProgress({ shortages, failing: 'starts' })).toMatchObject({
+    says: 'no capacity',
+    failing: 'starts',
+  });
+  expect(await findProgress({ shortages: [{ service: 'web', count: 5 }] })).toMatchObject({
+    shortages: [{ count: 5 }],
+  });
+});

@@ -60,6 +60,14 @@ describe('scale-out', () => {
       capacityAct('ecs web', 'us-west-2', [6, 6, 24]),
     ]);
   });
+  test('records the first count that a late service has not reached, and whether AWS reports a failure', () => {
+    const late = web({ ...WEB, running: 2, healthy: 2 });
+    const failing = { ...late, startFailure: 'Capacity is unavailable' };
+    const shortages = [{ service: 'web', count: 3 }];
+    expect(decide(scaleOut, [late, ordersUp])).toHaveProperty('evidence', { shortages });
+    expect(decide(scaleOut, [failing, ordersUp])).toHaveProperty('evidence', { shortages, failing: 'starts' });
+    expect(decide(scaleOut, [unknown('no answer'), ordersUp])).not.toHaveProperty('evidence');
+  });
   test('scales the other services and then pauses when one service was deleted', () => {
     const gone = unknown('it is INACTIVE', 'NotFound');
     expect(listDecidedActs(decide(scaleOut, [gone, orders()]))).toHaveLength(1);

@@ -60,6 +60,14 @@ describe('a verification', () => {
     });
   });
 
+  test('a failing health check is marked only if nothing else fails, because a drill can repeat only that', () => {
+    const unhealthy = { fault: 'answered 503', isTargetFailing: true, passedCheckCount: 0 };
+    const withoutOrders = goal({ services: [web(), orders({ running: 0 })] });
+    expect(decide(unhealthy)).toHaveProperty('evidence', { failing: 'health' });
+    expect(decide({ ...unhealthy, goal: withoutOrders })).not.toHaveProperty('evidence');
+    expect(decide({ fault: 'a test write gets 500', isTargetFailing: true })).not.toHaveProperty('evidence');
+  });
+
   test('verify waits while an alarm is firing', () => {
     expect(decide({ fault: 'in alarm: shop-5xx' })).toEqual({ do: 'wait', why: 'in alarm: shop-5xx' });
   });
