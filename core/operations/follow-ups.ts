@@ -8,7 +8,7 @@ import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { isDatabaseStopped } from '../data/stopped-database.ts';
 import { getApprovedApp } from '../engine/approvals/terms.ts';
 import { formatList } from '../engine/format/block-kit.ts';
-import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
+import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback, isStandingPromote } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger/ledger.ts';
 import type { LastingTask } from '../engine/ledger/operation-index.ts';
 import { listLeftBehind } from '../engine/left-behind.ts';
@@ -249,7 +249,7 @@ function listSmokeTestFollowUps(move: Operation | undefined): readonly SmokeTest
 }
 
 export function listUnmovedFollowUps(move: Operation | undefined): readonly UnmovedFollowUp[] {
-  if (move === undefined || !isMoveFromHome(move.plan) || isBackHomeWithoutFailback(move)) return [];
+  if (move === undefined || !isStandingPromote(move)) return [];
   const { application, id, plan } = move;
   const leftBehind = listLeftBehind(move);
   return leftBehind.length === 0

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { listEarlierMembers } from '../../core/config/groups.ts';
-import { type EarlierMember, formatWaveWarning, isAwayFromHome } from '../../core/engine/groups/earlier-waves.ts';
+import { type EarlierMember, formatWaveWarning, hasYetToComeHome } from '../../core/engine/groups/earlier-waves.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
 import type { Ledger } from './ledger.ts';
 import { readCurrentPlacement } from './placement-history.ts';
@@ -23,7 +23,7 @@ export async function readWaveWarning(
     );
     if (app === undefined || !result.ok) return { ...member, state: 'unknown' };
     const [{ operations }, watched] = result.value;
-    return { ...member, state: isAwayFromHome(app, operations, watched?.placement) ? 'away' : 'home' };
+    return { ...member, state: hasYetToComeHome(app, operations, watched?.placement) ? 'away' : 'home' };
   });
   return formatWaveWarning(await Promise.all(pendingMembers));
 }

@@ -1,5 +1,5 @@
 import { listDirectPartners, type Partner } from '../../core/engine/groups/partners.ts';
-import { findIntentHolder, isBackHomeWithoutFailback } from '../../core/engine/intent.ts';
+import { getRunningRegion } from '../../core/engine/location.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { loadOperationsBackTo } from './recent-operations.ts';
 import type { StepContext } from './runner/step.ts';
@@ -21,8 +21,7 @@ export async function loadPartners(
       (one) => !one.ended && !one.abort && one.plan.from === plan.from && one.plan.to === plan.to,
     );
     for (const next of listDirectPartners(config, name, move)) names.add(next);
-    const holder = findIntentHolder(operations);
-    const region = holder === undefined || isBackHomeWithoutFailback(holder) ? app.home : holder.plan.to;
+    const region = getRunningRegion(app, operations);
     const isWriterBehind = move !== undefined && move.steps.get('promote-database')?.status !== 'done';
     if (region === plan.from || region === plan.to)
       partners.push({ name, move, isBehind: region === plan.from || isWriterBehind });

@@ -1,10 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { servesBoth } from '../../base/config/serves.ts';
-import { findRegionChosenByHand } from '../../plan/placement/moved-by-hand.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { formatList } from '../format/block-kit.ts';
-import { findIntentHolder, isBackHomeWithoutFailback, isMoveUnderWay } from '../intent.ts';
+import { findIntentHolder, isMoveUnderWay } from '../intent.ts';
+import { isRoutedAway, locateApplication } from '../location.ts';
 import type { Operation } from '../operation.ts';
 
 /** An application that fails back before another, because it is in an earlier wave of `group`. */
@@ -18,22 +17,19 @@ export interface EarlierMember {
  * Returns whether an application has yet to come home. The watch's placement counts as well as the operations, because
  * Route 53 or a person can move users without an operation. Pure.
  */
-export function isAwayFromHome(
+export function hasYetToComeHome(
   app: ApplicationConfig,
   operationsNewestFirst: readonly Operation[],
   placement: Placement | undefined,
 ): boolean {
-  const chosenRegion = findRegionChosenByHand(app, placement);
-  if (chosenRegion !== undefined) return chosenRegion === app.standby;
+  if (locateApplication(app, operationsNewestFirst, placement) === 'standby') return true;
 
   const lastMove = findIntentHolder(operationsNewestFirst);
-  if (lastMove?.plan.to === app.standby && !isBackHomeWithoutFailback(lastMove)) return true;
   if (lastMove !== undefined && isMoveUnderWay(lastMove)) return true;
 
   // Right after a failback, the watch's newest record may still show the standby.
   if (placement === undefined || placement.at < (lastMove?.ended?.at ?? '')) return false;
-  const { routedTo } = summarizeUsers(placement);
-  return routedTo.includes(app.standby) && !(servesBoth(app) && routedTo.includes(app.home));
+  return isRoutedAway(app, summarizeUsers(placement).routedTo);
 }
 
 /** Returns the advice to wait for earlier waves, without a full stop. */

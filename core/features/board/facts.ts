@@ -1,9 +1,11 @@
 import type { Day } from '../../base/calendar.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
+import { capitalize } from '../../engine/format/text.ts';
+import { BACK_BY_HAND_TEXT } from '../../engine/verdict/back-by-hand.ts';
 import type { Verdict } from '../../engine/verdict/reasons.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
-import type { NextMove } from '../../plan/assessment/next-move.ts';
+import { type NextMove, pickByMove } from '../../plan/assessment/next-move.ts';
 import type { ApplicationStatus } from '../status/data.ts';
 
 /** Sentences in mrkdwn, worst first. `false` and `undefined` stand for those that do not apply. */
@@ -67,6 +69,10 @@ export const formatUnfenced = (region: string): string => `${region} is not conf
 
 export const formatRoutedNowhere = ({ obstacle }: NextMove, standby: string): string | undefined =>
   obstacle === 'routed-nowhere' ? `${standby} works, so check the routing.` : undefined;
+
+/** Returns the sentence about an application that is back by hand, unless its home fails. */
+export const formatBackByHand = ({ move, prevented }: NextMove, isBackByHand: boolean): string | undefined =>
+  isBackByHand ? pickByMove(move ?? prevented, { failback: `${capitalize(BACK_BY_HAND_TEXT)}.` }) : undefined;
 
 export const formatMovedByHand = (home: string): string =>
   `*People moved it by hand, so Muster stops nothing in ${home}.*`;

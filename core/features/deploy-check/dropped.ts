@@ -1,9 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getApprovedAppOr } from '../../engine/approvals/terms.ts';
-import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../../engine/intent.ts';
+import { findFenceHolder, findIntentHolder, isStandingPromote } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { findStandingTakeOut } from '../../engine/rotation.ts';
-import { isMoveFromHome } from '../../plan/plan.ts';
 
 /** An ended operation whose result, such as a fence, Muster still enforces, but would forget under a new muster.yaml. */
 export interface DroppedOperation {
@@ -25,7 +24,7 @@ export function findDroppedOperation(
   const fenceHolder = findFenceHolder(newestFirst);
   if (newApp !== undefined) return fenceHolder && findMisdirectedFence(fenceHolder, newApp);
   const move = findIntentHolder(newestFirst);
-  if (move !== undefined && isMoveFromHome(move.plan) && !isBackHomeWithoutFailback(move)) {
+  if (move !== undefined && isStandingPromote(move)) {
     const { from, to } = move.plan;
     const harm = fenceHolder === undefined ? 'forget that move' : `stop fencing ${from}, and both regions could write`;
     return describeLostName(move, `which has moved to ${to}. Muster would ${harm}`, 'failback');

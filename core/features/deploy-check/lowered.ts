@@ -4,7 +4,7 @@ import { getMode } from '../../base/mode.ts';
 import { isAdjustmentDue } from '../../engine/adjustment-due.ts';
 import { getApprovedAppOr } from '../../engine/approvals/terms.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
-import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback, isSuccessfulMove } from '../../engine/intent.ts';
+import { findFenceHolder, findIntentHolder, isStandingPromote, isSuccessfulMove } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { findReturnToBothRegions, findStandingTakeOut } from '../../engine/rotation.ts';
 import { planRollback } from '../../engine/undo.ts';
@@ -72,7 +72,7 @@ function findLastingWork(operation: Operation, newestFirst: readonly Operation[]
 
 const hasLeftUsersAway = (move: Operation): boolean =>
   isMoveFromHome(move.plan)
-    ? !isBackHomeWithoutFailback(move)
+    ? isStandingPromote(move)
     : !isSuccessfulMove(move) && !hasReachedGoal(move, 'switch-traffic');
 
 function findWorkToUndo(

@@ -5,7 +5,7 @@ import { listDirectPartners } from '../../engine/groups/partners.ts';
 import { pickByMove } from '../../plan/assessment/next-move.ts';
 import { mayFailbackBeUrgent } from '../../steps/preflight/wave-wait.ts';
 import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
-import type { FailbackEntry, WaveOffer } from './failback-list.ts';
+import { type FailbackEntry, isEntryOpen, type WaveOffer } from './failback-list.ts';
 import { findHeldMembers } from './shared-databases.ts';
 
 /** A request names one target region. Returns the largest set of members with the same home. */
@@ -24,10 +24,10 @@ export function findWaveOffer(
   entries: readonly FailbackEntry[],
   overviews: readonly (ApplicationOverview | UnreadOverview)[],
 ): WaveOffer | undefined {
-  const notHome = entries.filter(({ state }) => state !== 'home');
+  const notHome = entries.filter(isEntryOpen);
   const wave = notHome[0]?.wave;
   const awayNames = notHome.flatMap((entry) =>
-    entry.wave === wave && entry.state === 'away' && pickByMove(entry.move, { failback: true })
+    entry.wave === wave && ['away', 'home'].includes(entry.state) && pickByMove(entry.move, { failback: true })
       ? entry.application
       : [],
   );

@@ -1,19 +1,33 @@
 import { findFullCount } from '../../aws/capacity.ts';
 import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topology.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { mayMove } from '../../base/mode.ts';
 import type { Observed } from '../../base/observed.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
+import type { Location } from '../../engine/location.ts';
+import type { Operation } from '../../engine/operation.ts';
 import { isMovedToStandby } from '../../plan/placement/promoted.ts';
 import type { Topology } from '../../plan/placement/topology.ts';
 import type { ApplicationStatus, ScheduleStatus, ServiceStatus } from './data.ts';
 
-export function listShortServices(topology: Topology, app: ApplicationConfig): readonly string[] {
+function listShortServices(topology: Topology, app: ApplicationConfig): readonly string[] {
   if (!isMovedToStandby(app, topology)) return [];
   return app.services.flatMap(({ name, active }, index) => {
     const observed = topology.standbyServices[index];
     if (observed?.known !== true) return `Muster cannot see ${name}`;
     return observed.value.running < active.desired ? `${name} runs ${observed.value.running} of ${active.desired}` : [];
   });
+}
+
+/** A promote that has not succeeded lacks more than capacity. In a mode below `move`, the ledger has no promote. */
+export function listShortServicesAfterMove(
+  topology: Topology,
+  app: ApplicationConfig,
+  location: Location,
+  move: Operation | undefined,
+): readonly string[] {
+  const isMoveOver = move?.ended?.outcome === 'succeeded' || !mayMove(app);
+  return location === 'standby' && isMoveOver ? listShortServices(topology, app) : [];
 }
 
 export function listServiceStatuses(

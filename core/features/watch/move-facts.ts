@@ -85,8 +85,6 @@ function findPlace(evidence: Evidence, { home, standby }: Regions): MoveFacts['p
   if (users?.routedTo.join() !== home) return 'standby';
   // If the standby itself fails, Route 53 falls back to the fenced home. Nothing was set back then.
   const isFallback =
-    users.writer === standby &&
-    !silentTargets?.includes(home) &&
-    getProbeFacts(evidence).failingRegions.includes(standby);
+    users.writer !== home && !silentTargets?.includes(home) && getProbeFacts(evidence).failingRegions.includes(standby);
   return isFallback ? 'standby' : 'set-back';
 }

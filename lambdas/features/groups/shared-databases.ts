@@ -1,4 +1,4 @@
-import { isAwayFromHome } from '../../../core/engine/groups/earlier-waves.ts';
+import { hasYetToComeHome } from '../../../core/engine/groups/earlier-waves.ts';
 import type { GroupRequest } from '../../../core/engine/groups/group-request.ts';
 import { findIntendedRegion } from '../../../core/engine/intent.ts';
 import { findApprovedRound } from '../../../core/engine/operation.ts';
@@ -25,7 +25,7 @@ async function isPartnerAhead({ config, ledger }: Records, partner: string, plan
 
   const { operations } = result.value;
   const app = config.applications[partner];
-  if (!isMoveFromHome(plan)) return app === undefined || !isAwayFromHome(app, operations, undefined);
+  if (!isMoveFromHome(plan)) return app === undefined || !hasYetToComeHome(app, operations, undefined);
 
   const running = operations.find((one) => one.ended === undefined && isMove(one.plan) && findApprovedRound(one));
   return (running?.plan.to ?? findIntendedRegion(operations)) === plan.to;

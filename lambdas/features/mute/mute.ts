@@ -1,8 +1,8 @@
 import { refuse } from '../../../core/base/refusals.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { locateApplication } from '../../../core/engine/location.ts';
 import { findActiveMute } from '../../../core/engine/watch/mute.ts';
 import { formatMutedPost, formatMutedReply, formatUnmutedPost } from '../../../core/features/mute/mute-message.ts';
-import { getWatchContext } from '../../../core/features/watch/watch-context.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
 import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
@@ -30,7 +30,7 @@ export const handleMute: CommandHandler<'mute'> = async (context, { application,
   if (isDuplicate) return;
   if (appended === undefined) return showRefusal(context, request, refuse('not-muted', { application }));
   const mute = findActiveMute(toEvents(records), operations, now);
-  const isAway = getWatchContext(operations, app).intendedRegion !== app.home;
+  const isAway = locateApplication(app, operations) === 'standby';
   const [text, reply] = mute
     ? [formatMutedPost(config, application, mute), formatMutedReply(application, app, mute, isAway)]
     : [formatUnmutedPost(config, application, by), `${application} is no longer muted.`];

@@ -4,6 +4,7 @@ import { servesBoth } from '../../../core/base/config/serves.ts';
 import { withManualAdvice } from '../../../core/base/manual-advice.ts';
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { locateApplication } from '../../../core/engine/location.ts';
 import { areUsersPromoted } from '../../../core/engine/rotation.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
@@ -20,7 +21,7 @@ import {
 } from '../../../core/features/reminders/open-issues.ts';
 import type { ApplicationReminders } from '../../../core/features/reminders/round.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { readCurrentPlacement, readRegionChosenByHand } from '../../engine/placement-history.ts';
+import { readCurrentPlacement } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import { loadBackToPassedDrill } from './passed-drill.ts';
@@ -44,20 +45,22 @@ export async function loadRehearsalHistory(
     loadActiveLocks(ledger, application),
     loadBackToPassedDrill({ config, ledger }, application),
     loadOperationsBackTo(ledger, application, hasDecidedPlacement),
-    servesBoth(app) ? readCurrentPlacement(ledger, application) : undefined,
+    readCurrentPlacement(ledger, application),
   ]);
   const events = toEvents(records);
 
-  const chosenRegion = app && (await readRegionChosenByHand(ledger, application, app));
   const lastMoveIssue =
-    app === undefined || chosenRegion === app.home
-      ? undefined
-      : findLastMoveIssue(application, app, moveHistory.operations, timeZone, today);
+    app && findLastMoveIssue(application, app, moveHistory.operations, timeZone, today, watched?.placement);
+  const isAway = app !== undefined && locateApplication(app, moveHistory.operations, watched?.placement) === 'standby';
 
   const isBusy = operations[0] !== undefined && operations[0].ended === undefined;
   const outIssue =
     findTakeOutIssue(moveHistory.operations, timeZone) ??
-    (app !== undefined && watched?.placement.isStandbyOut && !isBusy && !areUsersPromoted(moveHistory.operations)
+    (app !== undefined &&
+    servesBoth(app) &&
+    watched?.placement.isStandbyOut &&
+    !isBusy &&
+    !areUsersPromoted(moveHistory.operations)
       ? toPinIssue(application, app.standby)
       : undefined);
 
@@ -73,7 +76,7 @@ export async function loadRehearsalHistory(
       ...listFindingIssues(config, events, today),
     ],
     // Drill reminders pause while an operation runs, or while the application has left home and has no standby.
-    isRehearsalOnHold: lastMoveIssue !== undefined || isBusy || (app !== undefined && chosenRegion === app.standby),
+    isRehearsalOnHold: lastMoveIssue !== undefined || isBusy || isAway,
     lastRecoveryText: formatLastRecovery(moveHistory.operations, app, timeZone, today),
     openFindingCount: filterOpenFindings(foldFindings(events)).length,
   };

@@ -1,4 +1,4 @@
-import { findIntentHolder, isBackHomeWithoutFailback, isSuccessfulMove } from '../../../core/engine/intent.ts';
+import { findIntentHolder, isStandingPromote, isSuccessfulMove } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listUnmovedFollowUps } from '../../../core/operations/follow-ups.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -17,5 +17,5 @@ export async function readMovedPartners(ledger: Ledger, newestFirst: readonly Op
 async function hasMovedTo(ledger: Ledger, application: string, region: string): Promise<boolean> {
   const result = await tryCall(loadOperationsBackTo(ledger, application, undefined, { initialCount: 1 }));
   const move = result.ok ? findIntentHolder(result.value.operations) : undefined;
-  return move?.plan.to === region && isSuccessfulMove(move) && !isBackHomeWithoutFailback(move);
+  return move?.plan.to === region && isSuccessfulMove(move) && isStandingPromote(move);
 }

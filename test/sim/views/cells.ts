@@ -60,6 +60,19 @@ const FAILING_WRITES = [
   'home/both/writes-500/5',
 ];
 
+const BACK_BY_HAND = [
+  'back/home/503/0/lag',
+  'back/home/503/0+forced',
+  'back/home/503/100+lost+stop',
+  'back/standby/503/100+replica',
+  'back/standby/503/100+no-db+stop',
+  'back/home/503/100+no-db',
+  'back/home/503/0+group',
+  // Route 53 sends users home too, if the standby fails.
+  'away/standby/503/100+stop+fallback',
+  'away/standby/503/100+no-db+stop+fallback',
+];
+
 /** Returns the names of the matrix's cells, as `parseCell` reads them. */
 export const listCells = (turns: readonly number[]): string[] => [
   ...turns.flatMap(listTurn),
@@ -67,4 +80,5 @@ export const listCells = (turns: readonly number[]): string[] => [
   ...HEALTHY,
   ...AFTER_THE_ALERT,
   ...FAILING_WRITES,
+  ...BACK_BY_HAND,
 ];

@@ -64,7 +64,8 @@ export const CLAIMS = {
     pattern: /shop is ready to|shop: ready|, ready: |^Standby \S+: ready|and are ready|^Ready\.|"answer":"ready"/m,
     isFalse: ({ faultShares, failingShare, isAway }, cell) =>
       !isAway &&
-      (faultShares.standby > NOISE_SHARE ||
+      (cell.users === 'back' ||
+        faultShares.standby > NOISE_SHARE ||
         lacksLedger(cell) ||
         lacks(cell, 'ledger-writes', 'rds-hangs') ||
         (failingShare === 0 && lacks(cell, 'lag', 'cloudwatch'))),
@@ -77,6 +78,12 @@ export const CLAIMS = {
       !isAway && home + standby === 0 && !dependency,
     madeIn: 'home/home/503/0/lag',
     onBoardIn: inBoth('home/home/503/0/lag'),
+  },
+  'back-by-hand': {
+    pattern: /without a failback|"isBackByHand":true/,
+    isFalse: (_, { users }) => users !== 'back',
+    madeIn: 'back/home/503/0/lag',
+    onBoardIn: inBoth('back/home/503/0/lag'),
   },
   'can-move': {
     pattern: /You can still promote|move it home with|\[Open (promote|failback) of shop/,

@@ -1,6 +1,7 @@
 import { type Cell, lacks } from './cell.ts';
 import { CLAIMS, type Claim, lacksLedger, NOISE_SHARE } from './claims.ts';
 import type { Answer, Played } from './play.ts';
+import { listWrongOffers } from './returns.ts';
 
 /** Limits that the manual states (docs/reference/watch.md). Each matches `CELL VIEW:CLAIM`. */
 const EXCUSED = [
@@ -33,13 +34,16 @@ function judgeAlert(
       'alert:paged': pages.length > (truth.isWell ? 0 : 1),
       'alert:not-paged': truth.failingShare === 1 && pages.length + laterPages.length === 0,
     });
-  const mustPage = truth.failingShare > 0 && !lacks(cell, 'watch');
+  // Users fail until Route 53 falls back, which may be before the page arrives.
+  const haveUsersFailed = truth.failingShare > 0 || cell.has('fallback');
+  const mustPage = haveUsersFailed && !lacks(cell, 'watch');
   const mustNotify = !truth.isAway && !lacks(cell, 'watch') && (cell.outage?.share ?? 0) > NOISE_SHARE;
   return listTrue({
     'alert:silent': mustPage
       ? (lacks(cell, 'sns') ? posts : pages).length === 0
       : mustNotify && pages.length + posts.length === 0,
-    'alert:paged': truth.isWell && pages.length > 0,
+    'alert:no-lag': cell.users === 'back' && lacks(cell, 'lag') && !posts.some((text) => /does not follow/.test(text)),
+    'alert:paged': truth.isWell && !haveUsersFailed && pages.length > 0,
     'alert:write-fails': truth.isWell && posts.some((text) => CLAIMS['write-fails'].pattern.test(text)),
     'alert:paged-later': truth.isWell && laterPages.length > 0,
     'alert:heartbeat': lacksLedger(cell) && sendsHeartbeat,
@@ -90,6 +94,7 @@ export function judgeCell(cell: Cell, played: Played): string[] {
     ...judgeAlert(cell, played),
     ...answers.flatMap((answer) => judgeAnswer(cell, answer)),
     ...listMissingClaims(cell, answers),
+    ...listWrongOffers(cell, answers),
   ]);
   // A rate limit looks like an overload, so it is enough to name it. It must not page by itself.
   if (cell.habit && 'maxPerSecond' in cell.habit && answers.some(({ text }) => /rate limit/.test(text)))

@@ -4,8 +4,9 @@ import { listUserRegions } from '../../../sandbox/rehearsal/user-regions.ts';
 import type { Story } from '../stories/story.ts';
 import { type Cell, lacks } from './cell.ts';
 import { breakDependency } from './dependencies.ts';
+import { awaitFallback, enableFallback, returnByHand } from './returns.ts';
 import { playOnStage } from './stage.ts';
-import { listMessages, READER, readView, VIEW_NAMES, type View } from './views.ts';
+import { listMessages, listViews, READER, readView, type View } from './views.ts';
 
 /** The state of the simulated world. Noise counts as no failure. */
 export interface Truth {
@@ -46,11 +47,14 @@ const WATCH_LATE_MIN = 19;
 
 function readTruth(story: Story, { noise, users }: Cell): Truth {
   const { world, app } = story;
-  const readShare = (region: string): number => (noise ? 0 : app.application.faultShare(region));
+  const readShare = (region: string): number => {
+    if (!story.serves(region)) return 1;
+    return noise ? 0 : app.application.faultShare(region);
+  };
   const shares = listUserRegions(world, app).map(readShare);
   const faultShares = { home: readShare(app.config.home), standby: readShare(app.config.standby) };
   return {
-    isAway: story.isMovedAway(app),
+    isAway: story.isMovedAway(app) && users !== 'back',
     faultShares,
     isWell: (users === 'both' ? Object.values(faultShares) : shares).every((share) => share === 0),
     failingShare: shares.reduce((sum, share) => sum + share, 0) / shares.length,
@@ -65,7 +69,7 @@ function followNotifications(story: Story): () => Notifications {
     posts: listMessages(story, since_ms)
       .filter(({ ephemeralFor, thread_ts }) => !ephemeralFor && !thread_ts)
       .map((one) => story.world.person(READER).read(one))
-      .filter((text) => /shop/.test(text) && !/drill/.test(text)),
+      .filter((text) => /shop/.test(text) && !/drill|Readiness: \d+ new warning/.test(text)),
   });
 }
 
@@ -77,7 +81,7 @@ function getPatience_min(cell: Cell): number {
   if (outage.fault.onlyWrites) return cell.has('unverified') ? 0 : 4;
   if (users === 'away' && outage.side === 'home') return 2;
   if (outage.share > 0.2) return 30;
-  return users === 'home' && outage.side === 'standby' ? 6 : 45;
+  return users !== 'away' && users !== 'both' && outage.side === 'standby' ? 6 : 45;
 }
 
 async function promote(story: Story): Promise<void> {
@@ -113,19 +117,26 @@ async function failOneCheck({ world, app }: Story): Promise<void> {
   app.fail(app.config.home, undefined);
 }
 
-async function playBeforeFaults(story: Story, { users, habit, noise }: Cell): Promise<void> {
+async function playBeforeFaults(story: Story, cell: Cell): Promise<void> {
+  const { users, habit, noise, has } = cell;
   const { world, app } = story;
   app.application.setHabit(habit);
   for (const side of SIDES) app.fail(app.config[side], noise);
   await story.wait(2);
   await world.lambda.invoke(app.config.standby, 'muster-readiness', {});
   await story.wait(1);
-  if (users !== 'away') return;
+  if (users !== 'away' && users !== 'back') return;
+
+  if (has('fallback')) await enableFallback(story);
+  story.setHomeServes(!has('forced'));
   await promote(story);
+  story.setHomeServes(true);
   await story.wait(3);
+  if (users === 'back') await returnByHand(story, cell);
 }
 
 async function playAfterAlert(story: Story, { has }: Cell): Promise<void> {
+  if (has('fallback')) await awaitFallback(story);
   if (has('moved')) await promote(story);
   if (has('aborted')) await requestAndAbort(story);
   if (has('heals-unwatched')) breakDependency(story, 'watch');
@@ -138,7 +149,8 @@ async function playAfterAlert(story: Story, { has }: Cell): Promise<void> {
 async function readViews(story: Story, cell: Cell): Promise<Answer[]> {
   const isByChance = (cell.habit ?? cell.noise) !== undefined || (cell.outage?.share ?? 1) < 1;
   const answers: Answer[] = [];
-  for (const view of isByChance ? [...VIEW_NAMES, ...VIEW_NAMES] : VIEW_NAMES)
+  const views = listViews(cell);
+  for (const view of isByChance ? [...views, ...views] : views)
     answers.push({ view, truth: readTruth(story, cell), text: await readView(story, view) });
   return answers;
 }
@@ -161,11 +173,13 @@ export const playCell = (cell: Cell): Promise<Played> =>
     const began_ms = story.now_ms();
     const getElapsed_min = (): number => (story.now_ms() - began_ms) / MINUTE_MS;
     if (outage) app.fail(app.config[outage.side], outage.fault);
+    if (cell.has('lost')) story.setHomeServes(false);
     if (dependency) breakDependency(story, dependency);
     if (cell.has('blip')) await failOneCheck(story);
     // Where users fail, or nothing does, only a page ends the wait.
     const isPostEnough =
-      dependency !== undefined || (outage !== undefined && cell.users === 'home' && outage.side === 'standby');
+      dependency !== undefined ||
+      (outage !== undefined && ['home', 'back'].includes(cell.users) && outage.side === 'standby');
     const isNotified = ({ pages, posts }: Notifications): boolean =>
       pages.length > 0 || (isPostEnough && posts.length > 0);
     while (getElapsed_min() < getPatience_min(cell) && !isNotified(readNotifications())) await story.wait(1);

@@ -16,14 +16,16 @@ const findClosure = ({ has }: Cell): Closure | undefined => CLOSURES.find((one) 
 
 /** The second application makes `/dr status` a list. */
 function buildConfig(cell: Cell): Config {
+  const database = (['replica', 'no-db'] as const).find(cell.has) ?? 'aurora';
   const shop: ShapeWord[] = cell.has('accelerator')
     ? ['aurora-cluster', 'ecs', 'accelerator']
-    : ['aurora', 'ecs', 'record'];
+    : [database, 'ecs', cell.has('stop') ? 'stop' : 'record'];
   if (cell.has('armed')) shop.push('armed');
   if (cell.users === 'both') shop.push('both');
   // A world closes the load balancers of all its applications, so each needs a front.
   const blog: ShapeWord[] = ['no-db', 'no-compute', findClosure(cell) ? 'cdn' : 'record', 'home=eu-west-1'];
-  const { groups: _, ...config } = buildShape(shop, blog);
+  const { groups, ...ungrouped } = buildShape(shop, blog);
+  const config = { ...ungrouped, ...(cell.has('group') && groups && { groups }) };
   const deployment = { ...config.deployment, ...(cell.has('lease') && { reserveConcurrency: false }) };
   return { ...(findClosure(cell) ? withFront(config) : config), deployment };
 }

@@ -2,6 +2,7 @@ import { type Printed, TerminalUser } from '../../../sandbox/world/terminal.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { keepBoardRows } from '../stories/board-rows.ts';
 import type { Story } from '../stories/story.ts';
+import type { Cell } from './cell.ts';
 
 export const READER = 'U0ANA';
 /** Long enough for a view's second check. */
@@ -47,6 +48,7 @@ async function readJsonStatus(story: Story): Promise<string> {
     canWrite: users.isUnconfirmed ? 'unconfirmed' : users.canWrite,
     home: users.canWrite === 'all' && !home.isUnconfirmed ? home.verdict : null,
     answer: verdict?.answer,
+    isBackByHand: shop.isBackByHand,
   });
 }
 
@@ -71,10 +73,22 @@ const VIEWS = {
   'may-deploy': async (story) => `exit ${(await typeAtTerminal(story, 'may-deploy shop')).status}`,
 } satisfies Record<string, (story: Story) => Promise<string>>;
 
-export type View = keyof typeof VIEWS;
-export const VIEW_NAMES = Object.keys(VIEWS) as readonly View[];
+/** Further views that offer a move. They are read only after a return by hand. */
+const OFFER_VIEWS = {
+  terminal: async (story) => (await typeAtTerminal(story, 'status shop')).out,
+  table: async (story) => keepShop((await typeAtTerminal(story, 'status')).out),
+  group: (story) => typeInSlack(story, 'failback all', 4),
+} satisfies Record<string, (story: Story) => Promise<string>>;
+
+export type View = keyof typeof VIEWS | keyof typeof OFFER_VIEWS;
+
+export const listViews = ({ has, users }: Cell): readonly View[] => [
+  ...(Object.keys(VIEWS) as View[]),
+  ...(users === 'back' ? (['terminal', 'table'] as const) : []),
+  ...(has('group') ? (['group'] as const) : []),
+];
 
 export function readView(story: Story, view: View): Promise<string> {
   story.world.slack.workspace.views.clear(READER);
-  return VIEWS[view](story);
+  return { ...VIEWS, ...OFFER_VIEWS }[view](story);
 }

@@ -183,7 +183,7 @@ const toTabEntry = (change: RecordChange) =>
   toBoardEntry(toOverviewBoardFacts({ ...RECORDED, ...change }, TEAM_CONFIG, NOW));
 const recordUsers = (change: object) => ({ users: { ...RECORDED.users, ...change } }) as RecordChange;
 const recordPlace = (place: string) => ({ watchedFacts: { ...RECORDED.watchedFacts, place } }) as RecordChange;
-const MOVED: RecordChange = { awaySince: NOW, ...recordUsers({ regions: [STANDBY] }) };
+const MOVED: RecordChange = { location: 'standby', ...recordUsers({ regions: [STANDBY] }) };
 
 test.each<[sentence: string, RecordChange, BoardState, shown: string]>([
   ['two writers', { ...MOVED, oldWriterUse: 'Users are sent home' }, 'two-writers', 'both take writes'],
@@ -202,7 +202,8 @@ test.each<[sentence: string, RecordChange, BoardState, shown: string]>([
   ['a move', { runningOperation: runningPromote().operation() }, 'running', 'Promote: '],
   ['a dispute', { isDataDisputed: true }, 'attention', 'Delete nothing'],
   ['a finished promote', MOVED, 'away', '/dr failback shop'],
-  ['a move by hand', { isAwayByHand: true }, 'away', `Home ${HOME}: answers`],
+  ['a move by hand', { location: 'standby' }, 'away', `Home ${HOME}: answers`],
+  ['a return by hand', { location: 'back-by-hand' }, 'attention', 'without a failback'],
   ['a move to adopt', recordPlace('unadopted'), 'attention', 'People moved it by hand'],
   ['a promote that was set back', { ...MOVED, ...recordPlace('set-back') }, 'attention', 'is not in effect'],
   ['a dead address', { ...MOVED, deadAddress: OBSTACLE }, 'attention', OBSTACLE.why],

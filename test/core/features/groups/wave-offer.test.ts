@@ -8,16 +8,19 @@ const SHOP = getShop(CONFIG);
 
 interface Member {
   readonly entry?: Partial<FailbackEntry>;
+  /** The list offers no move for it. */
+  readonly isSettled?: true;
   readonly app?: object;
   readonly overview?: object;
 }
 
 /** Returns the offer as `wave: names`. Each member is in wave 1 and away, and has its own load balancer by default. */
 function findOffer(members: Record<string, Member>): string | undefined {
-  const all = Object.entries(members).map(([application, { entry, app, overview }]) => {
+  const all = Object.entries(members).map(([application, { entry, app, overview, isSettled }]) => {
     const traffic = { ...SHOP.traffic, home: { ...SHOP.traffic.home, target: application } };
+    const offer = isSettled ? {} : ({ move: 'failback' } as const);
     return {
-      entry: { application, wave: 1, state: 'away', move: 'failback', says: '', ...entry } as const,
+      entry: { application, wave: 1, state: 'away', ...offer, says: '', ...entry } as const,
       overview: { application, app: { ...SHOP, traffic, ...app }, followUps: [], locks: [], ...overview },
     };
   });
@@ -31,10 +34,11 @@ function findOffer(members: Record<string, Member>): string | undefined {
   return offer && `${offer.wave}: ${offer.applications}`;
 }
 
+const HOME: Member = { entry: { state: 'home' }, isSettled: true };
 const LOCKED = { overview: { locks: [{ by: 'bo' }] } };
 
 test.each<[string, Member]>([
-  ['is home', { entry: { state: 'home' } }],
+  ['is home', HOME],
   ['is busy', { entry: { state: 'busy' } }],
   ['could not be read', { entry: { state: 'unknown' } }],
   ['needs a promote', { entry: { move: 'promote' } }],
@@ -48,6 +52,10 @@ test.each<[string, Member]>([
   expect(findOffer({ wiki, shop: {} })).toBeUndefined();
 });
 
+test('a member that is back by hand joins its wave’s failback', () => {
+  expect(findOffer({ wiki: { entry: { state: 'home' } }, shop: {} })).toBe('1: wiki,shop');
+});
+
 test('the partner of a member that stays is not offered', () => {
   const traffic = { ...SHOP.traffic, home: { ...SHOP.traffic.home, target: 'desk' } };
   const database = { app: { services: [], traffic } };
@@ -57,7 +65,7 @@ test('the partner of a member that stays is not offered', () => {
 
 test('a wave is offered only once all earlier waves are home', () => {
   const later = { shop: { entry: { wave: 2 } }, blog: { entry: { wave: 2 } } };
-  expect(findOffer({ wiki: { entry: { state: 'home' } }, ...later })).toBe('2: shop,blog');
+  expect(findOffer({ wiki: HOME, ...later })).toBe('2: shop,blog');
   expect(findOffer({ wiki: { entry: { state: 'busy' } }, ...later })).toBeUndefined();
   expect(findOffer({ wiki: {}, ...later })).toBeUndefined();
 });

@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { listSources, stripComments } from './sources.ts';
+
+/** The facts from which `locateApplication` and `findIntendedRegion` derive their answers. */
+const RAW_FACTS: Record<string, RegExp> = {
+  restored: /\b(isBackHomeWithoutFailback|isStandingPromote)\(|\bfenceLifted\??\.restores\b/,
+  chosen: /\b(find|read)RegionChosenByHand\(/,
+  reported: /\bintentBlocked\?\.cause\b/,
+  intent: /\bgetIntent(For)?\([^()]*\)\.users\b/,
+};
+
+/** Code that asks something else than where an application runs or should run, with the facts that it may read. */
+const EXCEPTIONS: Record<string, readonly string[]> = {
+  // The two answers, and the facts themselves.
+  'core/engine/location.ts': ['restored', 'chosen', 'reported'],
+  'core/engine/intent.ts': ['restored', 'intent'],
+  'core/plan/placement/moved-by-hand.ts': ['chosen'],
+  'lambdas/engine/placement-history.ts': ['chosen'],
+
+  // The reconciler produces the report. Its duties belong to one move, and end by that move's own events.
+  'core/engine/jobs.ts': ['restored', 'reported'],
+  'core/reconciler/divergence.ts': ['reported', 'intent'],
+  'core/reconciler/due.ts': ['restored'],
+  'core/steps/guard.ts': ['intent'],
+  'core/steps/switch-traffic/moved.ts': ['restored'],
+  'lambdas/reconciler/move-records-later.ts': ['intent'],
+  'lambdas/reconciler/pin-later.ts': ['intent'],
+  'lambdas/reconciler/reconcile-intent.ts': ['reported'],
+
+  // So do a move's tasks, and the duties that a deployment would drop.
+  'core/features/deploy-check/dropped.ts': ['restored'],
+  'core/features/deploy-check/lowered.ts': ['restored'],
+  'core/operations/follow-ups.ts': ['restored'],
+  'core/operations/skipped-work.ts': ['restored'],
+  'core/slack/messages/step-to-dos.ts': ['reported'],
+  'lambdas/features/status/moved-partners.ts': ['restored'],
+
+  // Only an observation may hide the warning about a fence.
+  'core/features/home-tab/overview.ts': ['chosen'],
+  'core/features/status/application.ts': ['chosen'],
+
+  // Where only people move an application, their choice is the intent.
+  'lambdas/features/readiness/check-fleet.ts': ['chosen'],
+  'lambdas/features/watch/watch-target.ts': ['chosen'],
+};
+
+test('no other code derives where an application runs, or where it should run', () => {
+  const rawReads = listSources()
+    .filter(({ path }) => /^(core|lambdas|cli|client)\//.test(path))
+    .map(({ path, text }) => {
+      const code = stripComments(text);
+      return [path, Object.keys(RAW_FACTS).filter((fact) => RAW_FACTS[fact]?.test(code))] as const;
+    })
+    .filter(([, facts]) => facts.length > 0);
+
+  expect(Object.fromEntries(rawReads), 'use locateApplication or findIntendedRegion').toEqual(EXCEPTIONS);
+});
