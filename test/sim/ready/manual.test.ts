@@ -16,7 +16,7 @@ import type { Team } from './team.ts';
 const STANDBY = 'eu-central-1';
 const HEADER = { verify: { regionHeader: 'x-region' } };
 const NAMES_USERS_REGION =
-  /(users from|sent to|(healthy|again|users|down|check|passes)\*? in|runs in|moved to|at home in) (eu-|neither)|-1 (has not served|serves) users|-1 passes its|-1:\* users/;
+  /(users from|sent to|(healthy|again|users|down|check)\*? in|runs in|moved to|at home in) (eu-|neither)|-1 (has not served|serves) users|-1 passes its|-1:\* users/;
 const OFFERS_MOVE = /\/dr (promote|failback)|muster (promote|failback)|\[(Open promote|Open failback|Promote)/;
 
 function readPosts({ config, world }: Team): string {
@@ -122,7 +122,7 @@ test('behind a proxy, users are not called served if only the writer and the ser
   await team.pass(420);
   for (const view of ['status', 'list', 'tab'] as const)
     expect(await readView(team, view)).not.toMatch(
-      /\*store (serves users|passes its)|Both (serve|pass)|Served|Health check passes/,
+      /\*store (serves users|passes its)|Both (serve|pass)|Served|Passing the health check/,
     );
   expect(await readView(team, 'status')).toContain('users may not have followed the writer');
   expect(await typeCommand(team, 'drill store')).not.toMatch(OFFERS_MOVE);

@@ -23,7 +23,7 @@ export const lacksLedger = (cell: Cell): boolean => lacks(cell, 'dynamodb', 'dyn
 export const CLAIMS = {
   served: {
     pattern:
-      /(?<!whether )shop serves users|"canWrite":"all"|Users are served|Both serve users|Served(,| from)|shop passes its health check(\.| in )|Both pass their health checks|Health check passes(, region| in)/,
+      /(?<!whether )shop serves users|"canWrite":"all"|Users are served|Both serve users|Served(,| from)|shop passes its health check(\.| in )|Both pass their health checks|Passing the health check(, region| in)/,
     isFalse: ({ failingShare }) => failingShare > 0,
     madeIn: HEALTHY,
     onBoardIn: inBoth(HEALTHY),

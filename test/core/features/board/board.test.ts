@@ -121,3 +121,19 @@ test.each(TERMINAL_WIDTHS)('the terminal’s board fits %i columns, and keeps it
   expect(new Set(lines.map((line) => line.search(/USERS|no answer|served from/)).filter((at) => at >= 0)).size).toBe(1);
   expect(lines).toContain('    npx --no-install muster promote an-application-of-a-long-name');
 });
+
+const UNTRIED: Change = { app: { ...READY.app, mode: 'observe' }, users: 'passing the health check in us-east-1' };
+
+test.each([
+  [1, [UNTRIED], '*app0 passes its health check*'],
+  [12, [UNTRIED, ...repeat(11)], '*All 12 pass their health checks*'],
+])('the headline of %i claims only health checks if an application gets no test write', (_, changes, headline) => {
+  expect(format(...changes)).toContain(headline);
+});
+
+test.each(TERMINAL_WIDTHS)('the longer words for a health check fit %i columns', (width) => {
+  const lines = listBoardParts(toBoard(...repeat(12, UNTRIED))).flatMap((part) =>
+    formatAnswerPart(part, { isColored: false, width }).split('\n'),
+  );
+  expectNothingBroken({ lines, columns: width });
+});

@@ -233,3 +233,9 @@ test.each<[RecordChange, BoardState, string]>([
   const entry = toTabEntry(change);
   expect([entry.state, formatEntry(entry)]).toEqual([state, expect.stringContaining(shown)]);
 });
+
+test('without the watch’s test writes, the list claims only the health check', () => {
+  expect(formatEntry(toListEntry({}, { ...observed.app, watch: false }))).toBe(
+    `*shop passes its health check and is ready*\n:white_check_mark: *Passing the health check in ${HOME}, ready:* shop`,
+  );
+});
