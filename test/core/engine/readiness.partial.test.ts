@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { known } from '../../../core/base/observed.ts';
 import { PARTIAL_CHECK_IDS, type ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import {
@@ -7,6 +8,8 @@ import {
   type ReadinessFinding,
   toReadinessNotice,
 } from '../../../core/engine/readiness.ts';
+import { formatRescueAnswer } from '../../../core/engine/verdict/format.ts';
+import { judgeReadiness } from '../../../core/engine/verdict/verdict.ts';
 import { findHoldingFinding } from '../../../core/features/armed/holding-findings.ts';
 import { buildUnknownSelfTestStatus } from '../../../core/features/status/self-test.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
@@ -86,6 +89,13 @@ test.each([
     expect(text).toContain(IMAGE.what);
     expect(text).not.toMatch(PARTIAL);
   }
+});
+
+test('a failure of some requests does not hide that Muster has never seen the standby serve', () => {
+  const records = known({ findings: NO_FINDINGS, readiness: toState(ROUTE) });
+  const verdict = judgeReadiness({ ...getShop(), watch: false }, { now: START_TIME, records });
+  expect(verdict.reasons.map(({ source }) => source)).toContain('unseen');
+  expect(formatRescueAnswer(verdict)).toBe('not known to be ready, and some requests will still fail');
 });
 
 test.each([...PARTIAL_CHECK_IDS, 'other-services', 'accepted-findings'] as const)(
