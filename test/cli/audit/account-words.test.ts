@@ -32,7 +32,7 @@ test('a note keeps its fact, and loses the key', () => {
 const KEY_PATTERN =
   /muster\.yaml|(?<![\w./-])(traffic|verify|database|readiness|drill|fence|armed|paging|deployment|active|idle|services\[\])\.[a-z]|[a-z]_(s|percent)\b/;
 /** The checks that an audit without a muster.yaml never runs. */
-const UNAUDITED_PATTERN = /\/(armed|isolation|health-endpoint|settings)\.ts$/;
+const UNAUDITED_PATTERN = /\/(accepted-findings|armed|isolation|health-endpoint|settings)\.ts$/;
 
 /** Returns the sentences in a source file, without comments and the descriptions of checks. Each value becomes ` 1`. */
 function listSentences(file: string): readonly string[] {

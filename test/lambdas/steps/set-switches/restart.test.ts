@@ -52,7 +52,7 @@ describe('the fence of a planned move that switches the database’s DNS name', 
     expect(decide(0, 0)).toMatchObject({ do: 'done', data: { fence: 'fenced' } });
   });
   test('the fence keeps home running while the target region cannot be read', () => {
-    expect(decide(6, 'silent')).toMatchObject({ do: 'wait', why: expect.stringContaining('serves users') });
+    expect(decide(6, 'silent')).toMatchObject({ do: 'wait', why: expect.stringContaining('users stay in us-east-1') });
   });
   test('a rollback restores the target’s task count when both regions serve users', () => {
     const app = { ...APP, serves: 'both' } as const;

@@ -53,7 +53,7 @@ test('a key that KMS does not describe in time is not checked, and its earlier f
   });
 });
 
-test('a registry’s secret that is marked for deletion only warns', async () => {
+test('a registry’s secret that is marked for deletion fails, because no task can start', async () => {
   const container = { name: 'web', image: 'web:1', repositoryCredentials: { credentialsParameter: 'hub' } };
   const [outcome] = await runCheckWith(secretsCheck, {
     ...HEALTHY_ANSWERS,
@@ -61,7 +61,7 @@ test('a registry’s secret that is marked for deletion only warns', async () =>
     'secretsmanager:DescribeSecret': { Name: 'hub', DeletedDate: new Date(0) },
   });
   expect(outcome).toMatchObject({
-    verdict: 'warn',
+    verdict: 'fail',
     fix: 'aws secretsmanager restore-secret --region us-west-2 --secret-id hub',
   });
 });

@@ -1,20 +1,20 @@
 import * as v from 'valibot';
 import { describe, expect, test } from 'vitest';
-import type { ApplicationConfig } from '../../../../../core/base/config/schema.ts';
-import { ReadError } from '../../../../../core/checks/check.ts';
-import { runCheck } from '../../../../../core/checks/run.ts';
-import { describeContainers } from '../../../../../core/compute/eks/containers.ts';
-import { DeploymentSchema } from '../../../../../core/compute/eks/objects.ts';
-import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../../../core/engine/readiness.ts';
-import { findHoldingFinding } from '../../../../../core/features/armed/holding-findings.ts';
-import { getReadinessCheck } from '../../../../../core/features/readiness/checks.ts';
-import { applyCheckResults } from '../../../../../core/features/readiness/ready.ts';
-import { withDriver } from '../../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
-import { withFunctionSwitch } from '../../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
-import { withReplica } from '../../../../../sandbox/world/databases.ts';
-import { getShop, HOME, STANDBY } from '../../../fixture.ts';
-import { HEALTHY_ANSWERS } from '../healthy.ts';
-import { fakeAnswers, NOW } from '../world.ts';
+import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
+import { ReadError } from '../../../../core/checks/check.ts';
+import { runCheck } from '../../../../core/checks/run.ts';
+import { describeContainers } from '../../../../core/compute/eks/containers.ts';
+import { DeploymentSchema } from '../../../../core/compute/eks/objects.ts';
+import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../../core/engine/readiness.ts';
+import { findHoldingFinding } from '../../../../core/features/armed/holding-findings.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
+import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
+import { withDriver } from '../../../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import { withFunctionSwitch } from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
+import { withReplica } from '../../../../sandbox/world/databases.ts';
+import { getShop, HOME, STANDBY } from '../../fixture.ts';
+import { HEALTHY_ANSWERS } from './healthy.ts';
+import { fakeAnswers, NOW } from './world.ts';
 
 /** A task's variables. `SECRET` takes one from Secrets Manager, or from a Secret of Kubernetes. */
 type Variables = Readonly<Record<string, string>>;
