@@ -53,12 +53,12 @@ function findCause(state: StepState, move: Operation): string | undefined {
 
   const pause = findOwnPause(state);
   if (pause?.refusedCall !== undefined) return pause.why;
+  if (isStartingTasks(state)) return findStartCause(state, move);
+
   switch (step) {
     // It pauses for changes since the plan, which the next plan sees.
     case 'preflight':
       return undefined;
-    case 'scale-out':
-      return findStartCause(state, move);
     case 'promote-database':
       return findDatabaseCause(state, move);
     // If the traffic was not moved, the checks did not reach the standby.
@@ -69,6 +69,10 @@ function findCause(state: StepState, move: Operation): string | undefined {
   }
 }
 
+/** `set-switches` starts the tasks if they must be newer than its switches. */
+const isStartingTasks = ({ step, progress }: StepState): boolean =>
+  step === 'scale-out' || progress?.shortages !== undefined;
+
 /** Returns the step's last pause, unless that was about a question, home, Route 53's API or Muster itself. */
 function findOwnPause(state: StepState): Pause | undefined {
   const pause = state.pause ?? state.skippedPause;
@@ -78,7 +82,7 @@ function findOwnPause(state: StepState): Pause | undefined {
   return !isOfMuster && (pause.cause === undefined || pause.cause === 'stalled') ? pause : undefined;
 }
 
-/** `scale-out` also stalls or pauses while sound tasks start, and while its workers wait for the fence. */
+/** The step also stalls or pauses while sound tasks start, and while its workers wait for the fence. */
 function findStartCause(state: StepState, { abort, ended }: Operation): string | undefined {
   const { endedAt = abort?.at ?? ended?.at, progress, shortSince } = state;
   const pause = findOwnPause(state);
@@ -108,7 +112,7 @@ function describeRepeat(
 ): Pick<MoveFailure, 'drillStep' | 'shortages' | 'isChangeDenied'> {
   const { step, progress, refusal } = state;
   const isDenied = DENIAL_PATTERN.test(cause);
-  if (step === 'scale-out') return { drillStep: 'scale-test', shortages: listShortages(state, move, isDenied) };
+  if (isStartingTasks(state)) return { drillStep: 'scale-test', shortages: listShortages(state, move, isDenied) };
   if (isDenied && (refusal !== undefined || state.failedChange !== undefined)) return { isChangeDenied: true };
   if (step === 'promote-database' && !isAwaitingInstance(move)) return { drillStep: 'check-database' };
   return progress?.failing === 'health' && refusal === undefined ? { drillStep: 'health-checks' } : {};

@@ -191,7 +191,10 @@ const TABLE: Partial<Record<StepId, Row>> = {
     },
     sound: { 'home has other clients': [paused()] },
   },
-  'set-switches': pausingStep('a move'),
+  'set-switches': {
+    fails: { ...pausingStep('a move').fails, 'its new tasks do not start': [failingStarts(2), 'a drill of 25 %'] },
+    sound: { 'it asks about a slow start': [short(2), paused({ isStalled: true })] },
+  },
   'own-capacity': pausingStep('a move'),
   'scale-out': {
     fails: {
