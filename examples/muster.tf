@@ -14,7 +14,7 @@ module "muster" {
   region = "us-west-2"
 }
 
-# A copy of the runbooks in home, and Aurora's own events from there. Optional, unless a service has `kind: eks`.
+# Apply the module in each home too. Only its alarm there tells you that the standby, and Muster with it, is lost.
 module "muster_home" {
   source     = "./muster"
   region     = "us-east-1"

@@ -47,8 +47,9 @@ test('a bundle’s listed packages account for over 90 percent of its size', () 
     expect(inside, bundle).toBeLessThanOrEqual(bytes);
     expect(packages['muster'], bundle).toBeGreaterThan(0);
   }
-  expect(bundles.find(({ bundle }) => bundle === 'relay')?.packages['@aws-sdk/client-sns']).toBeGreaterThan(10_000);
-  expect(bundles.find(({ bundle }) => bundle === 'relay')?.packages['@aws-sdk/client-rds']).toBeUndefined();
+  const flagEndpoint = bundles.find(({ bundle }) => bundle === 'flag-endpoint');
+  expect(flagEndpoint?.packages['@aws-sdk/client-s3']).toBeGreaterThan(10_000);
+  expect(flagEndpoint?.packages['@aws-sdk/client-rds']).toBeUndefined();
 });
 
 test('the report fails if a bundle exports no handler', async () => {

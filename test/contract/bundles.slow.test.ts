@@ -102,29 +102,27 @@ describe('credentials', () => {
       'readiness',
       'step',
     ]);
-    const relay = bundles.find(({ bundle }) => bundle === 'relay');
-    expect(relay?.inputs).toContain('node_modules/@aws-sdk/credential-provider-env/dist-es/fromEnv.js');
+    const flagEndpoint = bundles.find(({ bundle }) => bundle === 'flag-endpoint');
+    expect(flagEndpoint?.inputs).toContain('node_modules/@aws-sdk/credential-provider-env/dist-es/fromEnv.js');
   });
 
   test('a function reports missing credentials when its environment has none', async () => {
-    const relay = bundles.find(({ bundle }) => bundle === 'relay')?.file ?? '';
-    const event = {
-      Records: [{ Sns: { TopicArn: 'arn:aws:sns:us-east-1:111122223333:t', Subject: 's', Message: 'm' } }],
-    };
-    const call = `require(${JSON.stringify(relay)}).handler(${JSON.stringify(event)}).catch((e) => console.log(e.message))`;
+    const flagEndpoint = bundles.find(({ bundle }) => bundle === 'flag-endpoint')?.file ?? '';
+    const call = `require(${JSON.stringify(flagEndpoint)}).handler({ rawPath: '/shop' })`;
     const env = {
       AWS_REGION: 'us-west-2',
       AWS_ENDPOINT_URL: 'http://127.0.0.1:9',
-      MUSTER_PAGES_TOPIC_ARN: 'arn:aws:sns:us-west-2:111122223333:muster-pages',
+      FLAG_BUCKET: 'flags',
+      FLAG_KEY: 'shop',
     };
-    const { stdout } = await promisify(execFile)(process.execPath, ['-e', call], { env });
-    expect(stdout).toContain('no AWS credentials in the environment');
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['-e', call], { env });
+    expect(stdout + stderr).toContain('no AWS credentials in the environment');
   });
 });
 
 test('the build skips an unchanged bundle and rebuilds a damaged one', async () => {
   const outdir = join(folder, 'again');
-  const build = () => buildLambdas({ outdir, only: ['relay'] });
+  const build = () => buildLambdas({ outdir, only: ['flag-endpoint'] });
   const [first] = await build();
   if (first === undefined) throw new Error('nothing was built');
   const before = (await stat(first.file)).mtimeMs;

@@ -65,7 +65,7 @@ const WORKING = [
   'watch',
 ];
 /** Rights to applications: what a function needs of Muster's own is not theirs. */
-const OWN = /^(Logs|Ledger|Invoke|Secrets|Start|Executions|Wake|Page|Stream|Dropped|Archive|Relay|GivenUp|Accounts)/;
+const OWN = /^(Logs|Ledger|Invoke|Secrets|Start|Executions|Wake|Page|Stream|Dropped|Archive|GivenUp|Accounts)/;
 const rightsOf = (template: Template, name: string) =>
   template.grantsOf(`muster-${name}`).filter((one) => !OWN.test(one.Sid ?? ''));
 
@@ -157,15 +157,6 @@ describe('Muster’s stack with an application in another account', () => {
       expect(moved.muster.roleNameOf(`muster-${name}`)).toBe(roleOf(name));
       expect(roleOf(name).length).toBeLessThanOrEqual(64);
     }
-  });
-
-  test('Muster creates no RDS event subscription for another account’s database', () => {
-    const sources = (templates: Templates): string[] =>
-      [templates.muster, ...templates.homes].flatMap((template) =>
-        template.ofType('AWS::RDS::EventSubscription').flatMap(({ Properties }) => Properties.SourceIds),
-      );
-    expect(sources(own)).toContain('shop-usw2');
-    expect(sources(moved).sort()).toEqual(['blog-use2', 'blog-usw2']);
   });
 
   test('the S3 flag bucket, DNS records and alarm topic are deployed in the application’s account', () => {

@@ -62,10 +62,27 @@ test('only the alarms named in muster.yaml invoke the `watch` function', () => {
   });
 });
 
-test('`muster-stuck` is the only one of Muster’s alarms that pages the application’s team', () => {
+test('only a stuck operation, a silent reconciler and a silent watch ring at the team’s own topic', () => {
   const waking = asked
     .ofType('AWS::CloudWatch::Alarm')
     .filter(({ Properties }) => JSON.stringify(Properties.AlarmActions).includes(PAGER));
-  expect(waking.map(({ Properties }) => Properties.AlarmName)).toEqual(['muster-stuck']);
-  expect(JSON.stringify(waking[0]?.Properties.OKActions)).toContain(PAGER);
+  expect(waking.map(({ Properties }) => Properties.AlarmName)).toEqual([
+    'muster-stuck',
+    'muster-reconciler',
+    'muster-watch',
+  ]);
+  for (const { Properties } of waking) expect(JSON.stringify(Properties.OKActions)).toContain(PAGER);
+});
+
+test('the watch’s alarm rings after ten minutes without a run, although Lambda then publishes no metric', () => {
+  const alarms = without.ofType('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties);
+  expect(alarms.find(({ AlarmName }) => AlarmName === 'muster-watch')).toMatchObject({
+    MetricName: 'Invocations',
+    Dimensions: [{ Name: 'FunctionName', Value: 'muster-watch' }],
+    ComparisonOperator: 'LessThanThreshold',
+    Threshold: 1,
+    Period: 300,
+    EvaluationPeriods: 2,
+    TreatMissingData: 'breaching',
+  });
 });

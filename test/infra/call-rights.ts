@@ -195,10 +195,10 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'fis:StopExperiment': ({ id }, { region }) => [
     ask('fis:StopExperiment', arn('fis', region, `experiment/${text(id)}`)),
   ],
-  // The paging topic counts as encrypted. The relay publishes only to Muster's own topic, which has no key.
-  'sns:Publish': (input, { caller, region }) => [
+  // The paging topic counts as encrypted.
+  'sns:Publish': (input, { region }) => [
     ask('sns:Publish', text(input['TopicArn'])),
-    ...(caller.name.endsWith('-relay') ? [] : ['kms:Decrypt', 'kms:GenerateDataKey']).map((action) =>
+    ...['kms:Decrypt', 'kms:GenerateDataKey'].map((action) =>
       ask(action, arn('kms', region, 'key/of-the-topic'), { 'kms:ViaService': `sns.${region}.amazonaws.com` }),
     ),
   ],

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
+import { VERSION } from '../../core/base/version.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { type Resource, synthesize, type Template } from './template.ts';
@@ -63,7 +64,7 @@ function pageOf(template: Template | undefined): readonly string[] {
 
 test('the templates’ security settings match the reviewed snapshot', async () => {
   const page = stacks.flatMap(([name, template]) => [`# ${name}`, ...pageOf(template), '']).join('\n');
-  await expect(page).toMatchFileSnapshot('deployed.txt');
+  await expect(page.replaceAll(VERSION, '<version>')).toMatchFileSnapshot('deployed.txt');
 });
 
 test('no template hard-codes the slash command /dr', () => {
@@ -119,7 +120,6 @@ test.each([
   ['CT.SQS.PR.2', 'SQS::Queue', 'SqsManagedSseEnabled'],
   ['CT.STEPFUNCTIONS.PR.1', 'StepFunctions::StateMachine', 'LoggingConfiguration'],
   ['CT.STEPFUNCTIONS.PR.2', 'StepFunctions::StateMachine', 'TracingConfiguration'],
-  ['CT.RDS.PR.12', 'RDS::EventSubscription', 'maintenance'],
 ])('the manual lists the control %s if and only if a %s lacks %s', (control, type, demanded) => {
   const isNamed = new RegExp(`${control}\\b`).test(readPage('docs/guides/company-rules.md'));
   expect(isNamed).toBe(listProperties(type).some((text) => !text.includes(demanded)));

@@ -222,27 +222,3 @@ describe('the archive function', () => {
     expect((await invoke('muster-archive', { Records: [record('INSERT', '1', 'a')] })).error).toBe(true);
   });
 });
-
-test('the relay forwards Aurora’s events from home to the standby’s topic', async () => {
-  const event = {
-    Records: [
-      {
-        Sns: {
-          TopicArn: 'arn:aws:sns:us-east-1:111122223333:muster-aurora',
-          Subject: 'RDS Notification Message',
-          Message: '{"Event Message":"Global failover to DB cluster shop-usw2 completed"}',
-        },
-      },
-    ],
-  };
-  expect((await invoke('muster-relay', event)).error).toBe(false);
-  const published = world.calls.filter((call) => call.service === 'sns' && call.action === 'Publish');
-  expect(published.map((call) => [call.region, call.outcome, call.input['TopicArn'], call.input['Subject']])).toEqual([
-    [
-      REGION,
-      'ok',
-      'arn:aws:sns:us-west-2:111122223333:muster-pages',
-      'ALARM: AWS in us-east-1: RDS Notification Message',
-    ],
-  ]);
-});

@@ -18,7 +18,6 @@ const PATTERNS: Readonly<Record<string, RegExp>> = {
   'KMS::Key Description': /^.{0,8192}$/su,
   'Lambda::Function FunctionName': /^[\w-]{1,64}$/,
   'Logs::LogGroup LogGroupName': /^[\w./#-]{1,512}$/,
-  'RDS::EventSubscription SubscriptionName': /^[a-z](-?[a-z\d]){0,254}$/i,
   'Route53::RecordSet Name': /^([\w-]{1,63}\.)+[a-z]{2,63}$/i,
   'S3::Bucket BucketName': /^[a-z\d][a-z\d.-]{1,61}[a-z\d]$/,
   'SNS::Topic TopicName': /^[\w-]{1,256}$/,

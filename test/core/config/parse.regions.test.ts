@@ -1,11 +1,6 @@
 import { RegionInfo } from 'aws-cdk-lib/region-info';
 import { describe, expect, test } from 'vitest';
-import {
-  findRegionalSnsPrincipal,
-  getRegionPartition,
-  isOptInRegion,
-  REGIONS,
-} from '../../../core/base/config/regions.ts';
+import { getRegionPartition, isOptInRegion, REGIONS } from '../../../core/base/config/regions.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { isKnownRegion } from '../../../simulator/aws/places.ts';
 import { EXAMPLE_YAML, HOME, STANDBY } from '../fixture.ts';
@@ -76,13 +71,8 @@ test('a standby in Mexico is valid, with a warning unless it uses API Gateway', 
 });
 
 test.each(REGIONS.filter((region) => getRegionPartition(region) === 'aws'))(
-  'SNS has a principal of its own in %s only if the CDK calls it opt-in',
+  '%s is opt-in only if the CDK calls it so',
   (region) => {
-    const isOptIn = RegionInfo.get(region).isOptInRegion;
-    const own = isOptIn ? `sns.${region}.amazonaws.com` : undefined;
-    expect(isOptInRegion(region)).toBe(isOptIn);
-    expect(findRegionalSnsPrincipal(region, 'eu-west-1')).toBe(own);
-    expect(findRegionalSnsPrincipal('eu-west-1', region)).toBe(own);
-    expect(findRegionalSnsPrincipal('af-south-1', region)).toBe(own ?? 'sns.af-south-1.amazonaws.com');
+    expect(isOptInRegion(region)).toBe(RegionInfo.get(region).isOptInRegion);
   },
 );

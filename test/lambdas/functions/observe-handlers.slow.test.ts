@@ -16,7 +16,6 @@ const handlers = {
   archive,
   flag: (await import('../../../lambdas/functions/flag-endpoint.ts')).handler,
   reconciler: (await import('../../../lambdas/functions/reconciler.ts')).handler,
-  relay: (await import('../../../lambdas/functions/relay.ts')).handler,
   released: (await import('../../../lambdas/functions/released.ts')).handler,
   step: (await import('../../../lambdas/functions/step.ts')).handler,
 };
@@ -33,7 +32,6 @@ const ENV = {
   MUSTER_MACHINES: MACHINES,
   MUSTER_ARCHIVE_BUCKET: 'archive',
   MUSTER_ACCOUNT: '111122223333',
-  MUSTER_PAGES_TOPIC_ARN: 'arn:aws:sns:us-west-2:1:pages',
   FLAG_BUCKET: 'muster-flag-usw2',
   FLAG_KEY: 'shop/standby-is-active',
 };
@@ -76,18 +74,6 @@ describe('the S3 flag endpoint', () => {
     expect([statusCode, headers['cache-control']]).toEqual([code, 'no-store']);
     expect(listInputs(calls, 'HeadObject')).toEqual([{ Bucket: 'muster-flag-usw2', Key: 'shop/standby-is-active' }]);
   });
-});
-
-test('each Aurora event is relayed to the paging topic with its region', async () => {
-  const calls = fakeAws({ Publish: {} });
-  const record = (TopicArn: string, Subject: string | undefined) => ({ Sns: { TopicArn, Subject, Message: 'text' } });
-  const Records = [record('arn:aws:sns:us-east-1:1:t', 'failover'), record('t', undefined)];
-  await handlers.relay({ Records } as unknown as Parameters<typeof handlers.relay>[0]);
-  const Message = expect.stringContaining('{"default":"text"');
-  expect(listInputs(calls, 'Publish')).toMatchObject([
-    { TopicArn: ENV.MUSTER_PAGES_TOPIC_ARN, Subject: 'ALARM: AWS in us-east-1: failover', Message },
-    { TopicArn: ENV.MUSTER_PAGES_TOPIC_ARN, Subject: 'ALARM: AWS in elsewhere: an event', Message },
-  ]);
 });
 
 describe('an execution that ended', () => {

@@ -21,7 +21,6 @@ const ENV = {
   MUSTER_MACHINES: 'arn:aws:states:us-west-2:1:stateMachine:muster',
   MUSTER_ARCHIVE_BUCKET: 'archive',
   MUSTER_ACCOUNT: '111122223333',
-  MUSTER_PAGES_TOPIC_ARN: 'arn:aws:sns:us-west-2:1:pages',
 };
 
 beforeEach(() => {
