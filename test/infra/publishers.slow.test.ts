@@ -11,6 +11,12 @@ import { type Resource, synthesize, type Template } from './template.ts';
 const ROW_BY_FUNCTION: Readonly<Record<string, string>> = {
   watch: '| [Users are not served]',
   reconciler: '| While users are down, an approved move pauses',
+  notify: '| Muster [cannot post a request]',
+  'step-request-approval': '| A request, other than for a deletion, lacks an approval',
+  'step-read-approval': '| A request, other than for a deletion, lacks an approval',
+  'step-scale-out': '| While users are served, [a step is stuck]',
+  'step-set-switches': '| While users are served, [a step is stuck]',
+  'step-verify': '| While users are served, [a step is stuck]',
 };
 
 const manual = readFileSync(`${ROOT}docs/guides/slack-and-paging.md`, 'utf8');
