@@ -7,15 +7,17 @@ import { describeAwsError } from '../aws-account.ts';
  */
 export type FindingStatus = 'ok' | 'warn' | 'bad' | 'unknown' | 'skipped';
 
-/** The result of one doctor check. */
-export interface DoctorFinding {
+/** The result of one doctor check. Each that has not passed says what it means, and what to do. */
+export type DoctorFinding = FindingFacts &
+  (
+    | { readonly status: 'ok'; readonly means?: undefined; readonly todo?: undefined }
+    | ({ readonly status: Exclude<FindingStatus, 'ok'> } & DoctorProblem)
+  );
+
+interface FindingFacts {
   /** The report's section, such as `configuration`, `application shop` or `deployment`. */
   readonly area: string;
-  readonly status: FindingStatus;
   readonly what: string;
-  /** The consequence for a promote. Missing if all is in order. */
-  readonly means?: string;
-  readonly todo?: string;
   /** The id of the readiness check that has found the problem. */
   readonly check?: string;
   /** On a warning: the application that lacks the proof for "ready". */
@@ -26,6 +28,7 @@ export interface DoctorFinding {
 
 export interface DoctorProblem {
   readonly what: string;
+  /** The consequence for a promote. */
   readonly means: string;
   readonly todo: string;
 }

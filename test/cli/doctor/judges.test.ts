@@ -54,6 +54,7 @@ test('doctor does not capitalise a next step that begins with a command', () => 
     area: 'Slack',
     status: 'bad',
     what: 'the app changed.',
+    means: 'a promote would fail',
     todo: 'npx cdk deploy Muster',
   };
   const text = formatDoctorReport(createDoctorReport([finding], ''), { isVerbose: true });

@@ -156,7 +156,7 @@ describe('init without Slack ids', () => {
     ];
     for (const [flags, lines, status] of [
       [[], keys.map((key) => `  ✗ ${key} is still the placeholder`), 1],
-      [BEFORE_FIRST_DEPLOY, ['  ! Slack is not connected yet: npx --no-install muster setup does that'], 0],
+      [BEFORE_FIRST_DEPLOY, ['  ! Slack is not connected yet'], 0],
     ] as const) {
       const doctor = await cli.muster(['doctor', '--verbose', '--config', 'open.yaml', ...flags]);
       expect(doctor.out.match(/^ {2}. (\S+ is still the placeholder|Slack is not connected.*)$/gm)).toEqual(lines);
