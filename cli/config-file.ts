@@ -1,3 +1,4 @@
+import { withLocalManual } from '../client/local-manual.ts';
 import type { ApplicationConfig, Config } from '../core/base/config/schema.ts';
 import { findNearestWord } from '../core/base/nearest.ts';
 import type { ConfigResult } from '../core/config/parse.ts';
@@ -12,7 +13,7 @@ export const checkConfig = (file: string): ConfigResult => withConfigErrors(file
 
 export function checkConfigAndPrintWarnings(file: string): ConfigResult {
   const result = checkConfig(file);
-  printConfigWarnings(result, file);
+  printConfigWarnings(result, file, withLocalManual);
   return result;
 }
 

@@ -19,7 +19,7 @@ export function formatUnknownCommand(args: readonly string[]): string {
   const problem = `muster: there is no command '${typedName}'`;
 
   const advice = ADVICE_BY_WORD.get(suggestions[0] ?? '');
-  if (advice !== undefined) return `${problem}\n${advice} (in node_modules/muster).`;
+  if (advice !== undefined) return `${problem}\n${advice}`;
 
   const question =
     suggestions.length === 0 ? '' : `; did you mean '${[suggestions.join("' or '"), ...words].join(' ')}'?`;

@@ -1,4 +1,5 @@
 import { CONFIG_DESCRIPTIONS } from '../core/base/config/descriptions.ts';
+import { withManualIn } from '../core/base/manual-path.ts';
 
 /** The members of a JSON Schema that this script reads. */
 export interface Node {
@@ -131,7 +132,8 @@ function defaultOf(path: string, places: ReadonlyMap<string, readonly Place[]>):
   return all.length >= kindsAround(path, places) ? value : `${value} for ${kinds.join(', ')}`.trim();
 }
 
-const linked = (text: string): string => text.replaceAll(/docs\/([\w/-]+\.md)(#[\w-]+)?/g, '[$1](../$1$2)');
+const linked = (text: string): string =>
+  withManualIn(text, () => '').replaceAll(/docs\/([\w/-]+\.md)(#[\w-]+)?/g, '[$1](../$1$2)');
 
 /** Returns a reference to an earlier section that has this key with the same text, or undefined if none has. */
 function referToSameKey(section: string, key: string, text: string): string | undefined {

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import { ConfigSchema } from '../core/base/config/schema.ts';
 import { SHORT_FORMS } from '../core/base/config/short-forms.ts';
+import { withInstalledManual } from '../core/base/manual-path.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 import { configurationPage, described, type Node } from './configuration.ts';
 
@@ -20,7 +21,7 @@ export function configSchema(): string {
   const description =
     'The configuration of Muster. Generated from core/base/config/schema.ts and core/base/config/descriptions.ts by npm run schema.';
   const head = { $schema: schema.$schema, title, description };
-  return `${JSON.stringify({ ...head, ...described(schema as Node) }, undefined, 2)}\n`;
+  return withInstalledManual(`${JSON.stringify({ ...head, ...described(schema as Node) }, undefined, 2)}\n`);
 }
 
 function allowShortForm(schema: Node, { path, means }: (typeof SHORT_FORMS)[number]): void {

@@ -1,5 +1,6 @@
 import { Annotations, CfnResource, Stack } from 'aws-cdk-lib';
 import type { IConstruct } from 'constructs';
+import { withInstalledManual } from '../../core/base/manual-path.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { denyChanges, denyForeignAppends, getAppenderPattern } from '../grants/ledger-policy.ts';
 import { bindToStack } from './bind.ts';
@@ -29,7 +30,9 @@ export function restrictLedgerWriters(template: FinalTemplate, table: IConstruct
     // Not a warning, which would fail `cdk deploy --strict` for an app that works.
     Annotations.of(table).addInfoV2(
       'muster:ledgerWriters',
-      `The ledger's table does not refuse items from other roles than Muster's, because ${reason}. See docs/reference/security.md#write-access-to-the-ledger.`,
+      withInstalledManual(
+        `The ledger's table does not refuse items from other roles than Muster's, because ${reason}. See docs/reference/security.md#write-access-to-the-ledger.`,
+      ),
     );
 
   const statements = findProperties(template, table)?.ResourcePolicy?.PolicyDocument?.Statement;

@@ -1,15 +1,16 @@
 import { dirname, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { withLocalManual } from '../../../client/local-manual.ts';
 import { resolvePackagePath } from '../../../infra/package-path.ts';
 import { writeWholeFile } from '../../files.ts';
 
 const SCHEMA_FILE = 'muster.schema.json';
 
-/** Writes the drafted `muster.yaml`, with a `$schema` path relative to the file so that editors find the schema. */
+/** Writes the drafted `muster.yaml`, whose paths of the schema and the manual lead from its own folder. */
 export const writeDraftConfigFile = (file: string, text: string, shouldOverwrite: boolean): Promise<void> =>
   writeWholeFile(
     file,
-    text.replace(
+    withLocalManual(text, dirname(file)).replace(
       `$schema=./${SCHEMA_FILE}`,
       () => `$schema=${formatSchemaLink(file, resolvePackagePath(SCHEMA_FILE))}`,
     ),

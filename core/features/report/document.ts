@@ -1,3 +1,4 @@
+import { withInstalledManual } from '../../base/manual-path.ts';
 import { html, type Markup } from './markup.ts';
 
 /**
@@ -7,7 +8,8 @@ import { html, type Markup } from './markup.ts';
 const CONTENT_SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
 
 export const renderDocument = (title: string, css: string, body: Markup): string =>
-  html`<!doctype html>
+  withInstalledManual(
+    html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -19,7 +21,8 @@ export const renderDocument = (title: string, css: string, body: Markup): string
 </head>
 ${body}
 </html>
-`.markup;
+`.markup,
+  );
 
 /**
  * Returns a table. On a phone, each row becomes a card whose cells name their column. The roles keep it a table for

@@ -1,11 +1,12 @@
 import { escapeMarkdown } from '../../base/escape-markdown.ts';
+import { withInstalledManual } from '../../base/manual-path.ts';
 import type { OperationReport } from './content.ts';
 import { buildReportSections, type ReportSection } from './sections.ts';
 
 /** Renders the report as GitHub-flavoured Markdown, for a wiki or a ticket. */
 export function renderReportMarkdown(report: OperationReport): string {
   const sections = buildReportSections(report).map((section) => `## ${section.title}\n\n${formatContent(section)}`);
-  return `${[`# Report: ${escapeMarkdown(report.title)}`, ...sections].join('\n\n')}\n`;
+  return withInstalledManual(`${[`# Report: ${escapeMarkdown(report.title)}`, ...sections].join('\n\n')}\n`);
 }
 
 function formatContent({ content }: ReportSection): string {

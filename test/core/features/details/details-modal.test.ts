@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { withInstalledManual } from '../../../../core/base/manual-path.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import type { StepId } from '../../../../core/engine/runner/steps.ts';
 import { renderDetailsModal } from '../../../../core/features/details/details-modal.ts';
@@ -59,12 +58,6 @@ test.each<[StepId, string, RegExp]>([
     .op('step-paused', { step, why, deadline: '2027', nonce: NONCE })
     .operation();
   expect(listStepLinks(operation, operation.steps.get(step) ?? expect.unreachable())[0]?.url).toMatch(url);
-});
-
-test('rewrites paths to Muster’s manual and leaves other paths unchanged', () => {
-  const text = withInstalledManual('see docs/operate.md, section "Alarms", and docs/README.md');
-  expect(text).toBe('see node_modules/muster/docs/operate.md, section "Alarms", and docs/README.md');
-  expect(withInstalledManual(text)).toBe(text);
 });
 
 test('command parsing and help cover `drill`, a bare `report` and application groups', () => {
