@@ -30,25 +30,18 @@ export async function requestTestPage(connect: () => Promise<MusterConnection>):
 }
 
 function judgeTestPage(result: TestPageResult): DoctorFinding {
-  const means = 'no one was paged';
-  if (result.outcome === 'no-topic')
-    return bad(AREA, {
-      what: 'the deployed muster.yaml names no paging topic',
-      means,
-      todo: "add paging.topicArn (the deployment's output PagesTopicArn), and deploy",
-    });
-  if (result.outcome === 'failed')
-    return bad(AREA, {
-      what: `SNS did not accept the test page: ${result.error}`,
-      means,
-      todo: `check that ${result.topicArn} exists, and that its policy and its key's policy admit Muster's roles, such as that of ${TEST_PAGE_FUNCTION}`,
-    });
   const what = `SNS accepted Muster's test page for ${result.topicArn}`;
-  return result.outcome === 'sent'
-    ? ok(AREA, `${what}. Muster closes the incident ${TEST_INCIDENT_NAME} in ${TEST_INCIDENT_OPEN_S} s`)
-    : warn(AREA, {
-        what: `${what}, but Muster cannot close its incident`,
-        means: 'it may escalate',
-        todo: `close the incident ${TEST_INCIDENT_NAME} in your paging service`,
-      });
+  if (result.outcome === 'sent')
+    return ok(AREA, `${what}. Muster closes the incident ${TEST_INCIDENT_NAME} in ${TEST_INCIDENT_OPEN_S} s`);
+  if (result.outcome === 'sent-stays-open')
+    return warn(AREA, {
+      what: `${what}, but Muster cannot close its incident`,
+      means: 'it may escalate',
+      todo: `close the incident ${TEST_INCIDENT_NAME} in your paging service`,
+    });
+  return bad(AREA, {
+    what: `SNS did not accept the test page: ${result.error ?? result.outcome}`,
+    means: 'no one was paged',
+    todo: `check that ${result.topicArn ?? 'the paging topic'} exists, and that its policy and its key's policy admit Muster's roles, such as that of ${TEST_PAGE_FUNCTION}`,
+  });
 }

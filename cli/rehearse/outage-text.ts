@@ -31,9 +31,8 @@ export const listNoteSentences = (rows: readonly OutageRow[]): string[] => [
   `Each play lasts ${OUTAGE_MINUTES} minutes; the real outages lasted hours.`,
 ];
 
-function describePeople({ app, hasPaging, hits, isAsleep }: Circumstances): string {
-  const missing = [...(hasPaging ? [] : ['add paging']), ...(app.watch ? [] : ['remove "watch: false"'])];
-  const unpaged = missing.length === 0 ? '' : `No one is paged: ${missing.join(', and ')}. `;
+function describePeople({ app, hits, isAsleep }: Circumstances): string {
+  const unpaged = app.watch ? '' : 'No one is paged: remove "watch: false". ';
   if (isAsleep || hits === 'standby') return `${unpaged}People do nothing.`;
   return unpaged === ''
     ? `People request a move ${REACT_MINUTES} minutes after a page, and after ${NOTICE_MINUTES} minutes at the latest.`

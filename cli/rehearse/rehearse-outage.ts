@@ -91,7 +91,6 @@ export const rehearseOutageCommand = (args: readonly string[]): Promise<number> 
       application,
       app,
       hits,
-      hasPaging: config.paging !== undefined,
       isAsleep: values.asleep === true,
     };
 

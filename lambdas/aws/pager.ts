@@ -1,5 +1,8 @@
 import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
+import type { Config } from '../../core/base/config/schema.ts';
+import { getPagingTopicName } from '../../core/base/names.ts';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
+import { requireEnvVariable } from '../base/environment.ts';
 import { toCallFailure } from '../base/errors.ts';
 
 export interface PagerMessage {
@@ -22,6 +25,13 @@ export const doesSubjectFit = (subject: string): boolean => `ALARM: ${subject}`.
  */
 const truncateForSms = (text: string): string => text.slice(0, /^[\x20-\x7e]*$/.test(text) ? 140 : 70);
 
+/** Returns `paging.topicArn`, or else Muster's own topic. muster.yaml may lack the account, so a state machine's ARN gives it. */
+export function getPagingTopicArn({ paging }: Pick<Config, 'paging'>): string {
+  if (paging !== undefined) return paging.topicArn;
+  const [, partition, , region, account, , prefix = ''] = requireEnvVariable('MUSTER_MACHINES').split(':');
+  return `arn:${partition}:sns:${region}:${account}:${getPagingTopicName(prefix)}`;
+}
+
 /**
  * Publishes a page to the SNS topic, for people who are not watching Slack. Throws if SNS rejects it. Email and SMS
  * subscribers get plain text. HTTP subscribers get the format of a CloudWatch alarm, because PagerDuty is reported to
@@ -29,10 +39,11 @@ const truncateForSms = (text: string): string => text.slice(0, /^[\x20-\x7e]*$/.
  * (docs/guides/slack-and-paging.md).
  */
 export async function publishPagerMessage(
-  topicArn: string,
+  config: Pick<Config, 'paging'>,
   page: PagerMessage,
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<void> {
+  const topicArn = getPagingTopicArn(config);
   const [, , , region = '', account = ''] = topicArn.split(':');
   const state = page.isResolved === true ? 'OK' : 'ALARM';
   const subject = [...`${state}: ${page.subject}`.replace(/\p{C}/gu, ' ')].slice(0, MAX_SUBJECT_LENGTH).join('');

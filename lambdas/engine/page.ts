@@ -171,9 +171,8 @@ export async function pageIfDue(
   deps: PagingDependencies,
   canWait: (operation: Operation) => boolean = () => false,
 ): Promise<void> {
-  const topicArn = deps.config.paging?.topicArn;
   // Never page for the self-test, which has its own alarm and may post to another channel.
-  if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
+  if (KIND_TRAITS[operation.plan.kind].isInternal) return;
 
   const stagePage = findDuePage(
     operation,
@@ -200,7 +199,7 @@ export async function pageIfDue(
   const { subject, text } = deps.pageFormatter.formatDuePage(operation, deps.config, now, duePage.why, members);
   try {
     await publishPagerMessage(
-      topicArn,
+      deps.config,
       withSlashCommand({ incidentName: operation.id, subject, text }, deps.config.slack.command),
     );
   } catch (error) {
@@ -241,15 +240,14 @@ export const wereApproversPaged = ({ rounds }: Pick<Operation, 'rounds'>): boole
 /** Opens a separate pager incident when one person has approved alone. Muster never resolves that incident. */
 export async function pageSoloApproval(operation: Operation, deps: PagingDependencies): Promise<void> {
   const { config, pageFormatter } = deps;
-  const topicArn = config.paging?.topicArn;
   const vote = findSoloVote(getCurrentRound(operation));
-  if (topicArn === undefined || vote === undefined) return;
+  if (vote === undefined) return;
   const hasSoloVote = (member: Operation) =>
     getCurrentRound(member)?.votes.some(({ choice }) => choice === vote.choice);
   if (((await loadMembersIfGroupRound(operation, deps))?.find(hasSoloVote) ?? operation).id !== operation.id) return;
   try {
     const sending = publishPagerMessage(
-      topicArn,
+      config,
       withSlashCommand(
         { incidentName: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
         config.slack.command,
@@ -270,12 +268,11 @@ export async function resolvePagerIncident(
   operation: Operation,
   { config, pageFormatter }: PagingDependencies,
 ): Promise<void> {
-  const topicArn = config.paging?.topicArn;
   const isUnattended = isApprovedByMuster(operation) && operation.rounds.length === 1;
-  if (topicArn === undefined || !wereApproversPaged(operation) || isUnattended) return;
+  if (!wereApproversPaged(operation) || isUnattended) return;
   try {
     await publishPagerMessage(
-      topicArn,
+      config,
       withSlashCommand(
         { incidentName: operation.id, ...pageFormatter.formatResolvedPage(operation, config), isResolved: true },
         config.slack.command,

@@ -41,7 +41,7 @@ export async function handler(event: UrlEvent): Promise<UrlResponse> {
     return respondWith(async () => ({
       said: [],
       answer: null,
-      data: await forwardTestPage({ config, environment: readEnvironment() }, signedRequest),
+      data: await forwardTestPage({ environment: readEnvironment() }, signedRequest),
     }));
   const route = signedRequest === undefined ? undefined : routeRequest(signedRequest);
   if (route === undefined) {

@@ -30,18 +30,14 @@ export async function updateStallPage(
   const wasPaged = operation.notes.some((entry) => entry.step === step && entry.note.kind === 'stall-paged');
   const isDue = isOver ? wasPaged : !wasPaged && isAskingAboutStall(operation.steps.get(step));
   // Skip an automatic promote, which already pages for every pause (lambdas/features/armed/page.ts).
-  if (!isDue || config.paging === undefined || isApprovedByMuster(operation)) return;
+  if (!isDue || isApprovedByMuster(operation)) return;
   if (!getStepDefinition(step).permissions.includes('page-people')) return;
   const page = {
     incidentName: `${operation.id}-${step}`,
     ...(isOver ? formatStallOverPage(operation, step) : formatStallPage(operation, step, config)),
     ...(isOver && { isResolved: isOver }),
   };
-  const sending = publishPagerMessage(
-    config.paging.topicArn,
-    withSlashCommand(page, config.slack.command),
-    SINGLE_QUICK_TRY,
-  );
+  const sending = publishPagerMessage(config, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY);
   const result = await tryCall(isOver ? sending : recordPageOutcome(deps.ledger, operation, sending, step));
   if (!result.ok) logError('the page about a stalled step was not sent', { why: result.failure.text });
   else if (!isOver) await recordStepNote(deps, operation, step, { kind: 'stall-paged' });

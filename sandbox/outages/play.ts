@@ -16,7 +16,6 @@ export const NOTICE_MINUTES = 15;
 export interface Circumstances {
   readonly application: string;
   readonly app: ApplicationConfig;
-  readonly hasPaging: boolean;
   readonly hits: Side;
   readonly isAsleep: boolean;
 }

@@ -109,8 +109,7 @@ function adviseOnRoute53(app: Case['app']): string | undefined {
 }
 
 function explainCost(played: Case): readonly Reason[] {
-  const { down_min, failed_min, hasPaging, isServedInOutage, move, pause, waiting_min } = played;
-  const paging = hasPaging ? undefined : '"paging" would start the move sooner.';
+  const { down_min, failed_min, isServedInOutage, move, pause, waiting_min } = played;
   const verdict = failed_min > waiting_min ? 'The move costs more than waiting' : 'The move saves nothing';
   if (move?.ended?.outcome !== 'succeeded')
     return [{ why: endSentence(`The move does not succeed: ${pause?.why ?? move?.ended?.why ?? 'it is still open'}`) }];
@@ -119,7 +118,7 @@ function explainCost(played: Case): readonly Reason[] {
     return [
       {
         why: endSentence(pause ? `${late}. It pauses: ${pause.why}` : late),
-        setting: findRoute53Setting(played) ?? paging,
+        setting: findRoute53Setting(played),
       },
     ];
   }
@@ -128,9 +127,7 @@ function explainCost(played: Case): readonly Reason[] {
   // Once a health check has moved the users, a longer outage adds little to the cost of waiting.
   if (waiting_min === 0 || played.isServedByStandby) return [{ why: stop }];
   const even_min = Math.ceil((OUTAGE_MINUTES * failed_min) / waiting_min);
-  return [
-    { why: `${stop} It pays off if writes go on failing like this for over ${even_min} minutes.`, setting: paging },
-  ];
+  return [{ why: `${stop} It pays off if writes go on failing like this for over ${even_min} minutes.` }];
 }
 
 /** A row shows the true loss. People decide without knowing it, by an upper bound. */

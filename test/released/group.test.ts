@@ -9,6 +9,7 @@ import { parseStoredEvent } from '../../core/engine/ledger/stored.ts';
 import { listFailbackEntries } from '../../core/features/groups/failback-list.ts';
 import { formatGroupText } from '../../core/features/groups/group-message.ts';
 import { findWaveOffer } from '../../core/features/groups/wave-offer.ts';
+import { PAGE_FORMATTERS } from '../../core/slack/messages/page.ts';
 import { loadOperation } from '../../lambdas/engine/ledger.ts';
 import { loadGroupView } from '../../lambdas/features/groups/queries.ts';
 import { loadOverviews } from '../../lambdas/features/home-tab/load-overviews.ts';
@@ -19,7 +20,7 @@ import { createMemoryLedger, ENVIRONMENT } from '../lambdas/memory-ledger.ts';
 import { buildShape } from '../sim/stories/shape.ts';
 
 const NO_DATABASE = ['no-db', 'ecs', 'stop'] as const;
-const { paging: _, ...shape } = buildShape(['aurora', 'ecs', 'stop'], NO_DATABASE, NO_DATABASE, NO_DATABASE);
+const shape = buildShape(['aurora', 'ecs', 'stop'], NO_DATABASE, NO_DATABASE, NO_DATABASE);
 const config = {
   ...shape,
   groups: {
@@ -48,11 +49,18 @@ afterEach(() => void vi.useRealTimers());
 
 function upgradeAt(time: string) {
   vi.setSystemTime(time);
-  fakeAws({ SendTaskSuccess: {} });
+  fakeAws({ SendTaskSuccess: {}, Publish: {} });
   const records = RECORDS.filter(({ event }) => event.at <= time);
   const streams = new Map(groupBy(records, ({ event }) => event.stream as Stream));
   const ledger = createMemoryLedger({ now: () => time, streams, isGenuine: async () => true });
-  return { config, environment: ENVIRONMENT, ledger, getNow_ms: Date.now, createNonce: () => 'n' };
+  return {
+    config,
+    environment: ENVIRONMENT,
+    ledger,
+    getNow_ms: Date.now,
+    createNonce: () => 'n',
+    pageFormatter: PAGE_FORMATTERS,
+  };
 }
 
 async function loadList(context: ReturnType<typeof upgradeAt>) {

@@ -119,7 +119,6 @@ export async function play(day: Day) {
       const { promote } = raw['approvals'] as Record<string, object>;
       Object.assign(promote ?? {}, { expires_minutes: LONGEST_MINUTES });
     }
-    delete raw['paging'];
   });
   const terms = createTerms(configured, day.isWayHome === true ? 'failback' : 'promote', 'shop');
   const from =
@@ -182,8 +181,8 @@ export async function play(day: Day) {
     by: 'step:promote-database',
     data: { step: 'promote-database', act: FAILOVER, how: 'called' },
   });
-  // Nothing else answers: neither AWS nor a resolver.
-  fakeAws({ SendTaskSuccess: (input: object) => sfn.call('SendTaskSuccess', input) });
+  // Only SNS answers besides: no other service, and no resolver.
+  fakeAws({ Publish: {}, SendTaskSuccess: (input: object) => sfn.call('SendTaskSuccess', input) });
   fakeNetwork.resolve = () => new Error('no resolver answers');
   stubNetwork();
   // What waits without the runner waits in the machine's time, too. A spy would keep each of the many calls.

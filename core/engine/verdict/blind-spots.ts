@@ -1,8 +1,10 @@
 import { hasSharedAddresses } from '../../aws/alias.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { mayMove } from '../../base/mode.ts';
+import { isFindingOfKind } from '../../checks/finding-ids.ts';
 import { hasTables } from '../../data/stores.ts';
 import { areWritesUntried } from '../../plan/untried-writes.ts';
+import type { ReadinessFinding } from '../readiness.ts';
 import { isRiskAccepted } from './accepted-risks.ts';
 import type { Reason } from './reasons.ts';
 
@@ -16,15 +18,23 @@ const NO_TEST_WRITE: Reason = {
 
 /**
  * Returns the reasons for which an outage, or a move that has not helped, would alert no one. They say nothing against
- * the standby, so they are no findings of the hourly checks, which a promote's dialog shows and which can hold an
+ * the standby, so they are no failures of the hourly checks, which a promote's dialog shows and which can hold an
  * automatic failover.
  */
-export function listBlindSpots(app: ApplicationConfig): readonly Reason[] {
+export function listBlindSpots(app: ApplicationConfig, findings: readonly ReadinessFinding[] = []): readonly Reason[] {
   if (!mayMove(app)) return [];
 
   const lacksTestWrite = areWritesUntried(app) && !isOnlyDatabase(app) && !isRiskAccepted(app, 'test-write');
-  return lacksTestWrite ? [NO_TEST_WRITE] : [];
+  const unheard = isRiskAccepted(app, 'paging') ? [] : findings.filter(reachesNoOne);
+  return [
+    ...unheard.map(({ what, fix }) => ({ ...BLIND_SPOT, what, fix })),
+    ...(lacksTestWrite ? [NO_TEST_WRITE] : []),
+  ];
 }
+
+/** Returns whether a finding says that the paging topic, or home's topic for the heartbeat, reaches no one. */
+export const reachesNoOne = (finding: ReadinessFinding): boolean =>
+  finding.verdict === 'warn' && finding.checks.includes('paging') && !isFindingOfKind(finding, 'aws-managed-key');
 
 /** Another application's second database has no code that could write (docs/guides/several-databases.md). */
 const isOnlyDatabase = (app: ApplicationConfig): boolean =>

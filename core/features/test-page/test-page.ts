@@ -17,6 +17,6 @@ export interface TestPageRequest {
 }
 
 export type TestPageResult =
-  | { readonly outcome: 'no-topic' }
-  | { readonly outcome: 'sent' | 'sent-stays-open'; readonly topicArn: string }
+  | { readonly outcome: 'sent'; readonly topicArn: string }
+  | { readonly outcome: 'sent-stays-open'; readonly topicArn: string }
   | { readonly outcome: 'failed'; readonly topicArn: string; readonly error: string };

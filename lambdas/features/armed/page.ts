@@ -17,8 +17,7 @@ export async function pageIfArmedPromoteWaits(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   operationIds: readonly string[],
 ): Promise<readonly string[]> {
-  const topicArn = config.paging?.topicArn;
-  if (topicArn === undefined || !hasArmedApplication(config)) return [];
+  if (!hasArmedApplication(config)) return [];
   const changedIds: string[] = [];
   const results = await Promise.allSettled(
     operationIds.map(async (id) => {
@@ -33,7 +32,7 @@ export async function pageIfArmedPromoteWaits(
       const incidentName = `${id}-waits-${earlierPages.length + 1}`;
       const page = { incidentName, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
       const hadFailed = findLastArmedPage(records)?.type === 'armed-page-failed';
-      const sent = await tryCall(publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command)));
+      const sent = await tryCall(publishPagerMessage(config, withSlashCommand(page, config.slack.command)));
       if (sent.ok === hadFailed) changedIds.push(id);
       if (!sent.ok) {
         const data = { error: sent.failure.text };

@@ -13,10 +13,9 @@ const OPEN_RETRY: RetryPolicy = { timeout_ms: 20_000, attempts: 1, isBestEffort:
 
 /** Returns SNS's answer to a test page. The incident closes in the background, because API Gateway does not wait that long. */
 export async function forwardTestPage(
-  { config, environment }: Pick<Dependencies, 'config' | 'environment'>,
+  { environment }: Pick<Dependencies, 'environment'>,
   signed: SignedRequest,
 ): Promise<TestPageResult> {
-  if (config.paging === undefined) return { outcome: 'no-topic' };
   const open: TestPageRequest = { testPage: 'open', signed };
   const result = await invokeMusterFunction<TestPageResult>(
     environment,

@@ -6,7 +6,7 @@ import {
   type TestPageRequest,
   type TestPageResult,
 } from '../../../core/features/test-page/test-page.ts';
-import { type PagerMessage, publishPagerMessage } from '../../aws/pager.ts';
+import { getPagingTopicArn, type PagerMessage, publishPagerMessage } from '../../aws/pager.ts';
 import type { RetryPolicy } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { logInfo } from '../../base/log.ts';
@@ -30,12 +30,11 @@ export async function sendTestPage(
   const principal = await verifyCaller(signed, environment.region, Math.floor(Date.now() / 1000));
   if (findIdentity(config, principal) === undefined)
     throw new Error(`${principal} is not under people in muster.yaml: nothing was done`);
-  if (config.paging === undefined) return { outcome: 'no-topic' };
-  const { topicArn } = config.paging;
+  const topicArn = getPagingTopicArn(config);
   const isResolved = testPage === 'close';
   if (isResolved) await sleep(TEST_INCIDENT_OPEN_S * 1000);
   const call = await tryCall(
-    publishPagerMessage(topicArn, { ...TEST_PAGE, ...(isResolved && { isResolved }) }, TEST_PAGE_RETRY),
+    publishPagerMessage(config, { ...TEST_PAGE, ...(isResolved && { isResolved }) }, TEST_PAGE_RETRY),
   );
   const result: TestPageResult = call.ok
     ? { outcome: 'sent', topicArn }

@@ -74,11 +74,8 @@ async function loadArmedLine({ ledger }: AlertDependencies, member: RecordedMemb
 export const getPageFailureStream = (ledger: Ledger, name: string): ReturnType<Ledger['watch']> =>
   ledger.watch(`${name}/page-failures`);
 
-async function loadPageFailure(
-  { config, ledger }: AlertDependencies,
-  member: RecordedMember,
-): Promise<string | undefined> {
-  if ('pageFailure' in member || config.paging === undefined || member.toldSeq === undefined) return member.pageFailure;
+async function loadPageFailure({ ledger }: AlertDependencies, member: RecordedMember): Promise<string | undefined> {
+  if ('pageFailure' in member || member.toldSeq === undefined) return member.pageFailure;
   const [event] = toEvents(await ledger.readNewest(getPageFailureStream(ledger, member.name), 1));
   return event?.type === 'page-failure-shown' && event.data.alertSeq === member.toldSeq
     ? (event.data.error ?? undefined)

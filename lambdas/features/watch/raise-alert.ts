@@ -86,8 +86,7 @@ async function postText(target: Audience, text: string, dedupeKey: string): Prom
 }
 
 async function sendPage({ config, name }: WatchTarget, alert: AlertText, since: string): Promise<void> {
-  if (config.paging === undefined) return;
-  await publishPagerMessage(config.paging.topicArn, {
+  await publishPagerMessage(config, {
     incidentName: `${alert.name}-${name}-${since}`,
     subject: `Muster: ${alert.headline}`,
     text: withSlashCommand(

@@ -161,13 +161,12 @@ const endAtNextMove = (spans: readonly Span[], moves: readonly ApprovedMove[]): 
 const listChanges_ms = ({ diary }: Stage, by: 'hand' | 'tool'): number[] =>
   diary.filter(({ kind }) => kind === by).map(({ at_ms }) => at_ms);
 
-function listToolTakeovers({ app, stage, world }: Scene): Span[] {
+function listToolTakeovers({ app, stage }: Scene): Span[] {
   const changedAt_ms = listChanges_ms(stage, 'tool');
   // Where Muster cannot page, it is up to people to notice.
   const unpageable_ms = changedAt_ms.filter(
     (at_ms) =>
       !app.config.watch ||
-      world.config.paging === undefined ||
       (['paging', 'observing'] as const).some((ability) => stage.wasHindered(ability, at_ms, at_ms + PAGE_DUE_MS)),
   );
   const pagedAt_ms = [...stage.pagedAt_ms, ...unpageable_ms].sort((a, b) => a - b);

@@ -93,8 +93,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       onSample: ({ at_ms }, operation) => {
         const isWaiting = operation !== undefined && operation.plan.kind !== 'drill' && isWaitingForPeople(operation);
         if (!isWaiting) since_ms = at_ms - MINUTE_MS / 2;
-        const canPage = world.config.paging !== undefined && !stage.isHindered('paging');
-        const canReach = canPage || !stage.isHindered('slack');
+        const canReach = !stage.isHindered('paging') || !stage.isHindered('slack');
         if (countMinutes(isWaiting && canReach) <= 4 || paged_ms >= since_ms) return;
         if (posts.some((one) => one.isInChannel && one.isNew && one.at_ms >= since_ms)) return;
         // The alarm on this count pages at its next evaluation. The simulator does not run it.
@@ -105,7 +104,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
             line.message.includes('"OperationStuck":1') &&
             line.message.includes(`${operation?.id}`),
         );
-        if (!isAlarmed || world.config.paging === undefined) fail('a question or a pause has reached no one');
+        if (!isAlarmed) fail('a question or a pause has reached no one');
       },
     };
   },

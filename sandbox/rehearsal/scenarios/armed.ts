@@ -5,7 +5,7 @@ import { breakPath } from '../../watch/losses.ts';
 import { failCalls } from '../../world/api-faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { checkReadinessSoon, sampleLoad } from '../../world/capacity.ts';
-import { ACCOUNT, type World } from '../../world/world.ts';
+import type { World } from '../../world/world.ts';
 import { retry } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
 import { hasField, offers } from '../seen.ts';
@@ -25,11 +25,6 @@ function withHomeCheck({ armed: _, ...app }: ApplicationConfig): ApplicationConf
   };
 }
 
-export const withPaging = (config: Config, region: string): Config => ({
-  ...config,
-  paging: config.paging ?? { topicArn: `arn:aws:sns:${region}:${config.account ?? ACCOUNT}:muster-pages` },
-});
-
 function changeApplication(
   config: Config,
   name: string,
@@ -37,7 +32,7 @@ function changeApplication(
 ): Config {
   const app = config.applications[name];
   if (app === undefined) throw new Error(`muster.yaml has no application ${name}`);
-  return { ...withPaging(config, app.standby), applications: { ...config.applications, [name]: change(app) } };
+  return { ...config, applications: { ...config.applications, [name]: change(app) } };
 }
 
 /** Arms the application and gives home a health check. Values that `muster.yaml` already sets are kept. */

@@ -11,7 +11,6 @@ import { AS_CONFIGURED } from '../../world/seed.ts';
 import type { World } from '../../world/world.ts';
 import { watchFor } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
-import { withPaging } from './armed.ts';
 import { changeShop } from './aws.ts';
 import type { Asked } from './own-people.ts';
 import { teamOf } from './own-team.ts';
@@ -149,7 +148,6 @@ export function listBothRegionsScenarios(config: Config, application: string): r
       kind: 'promote',
       name: 'both-home-fails',
       says: `each region runs ${GROWN_COUNT} tasks, ${home} answers 503, and all resolvers lead to ${standby}: it gets the tasks of both`,
-      config: (file) => withPaging(file, standby),
       warmUp: (world) => {
         for (const resolver of app.verify.resolvers) world.route53.placeResolver(resolver, standby);
         growBothRegions(world, application);

@@ -12,7 +12,7 @@ test.each([
   ['no confirmed subscriber', 200, 'sent', subscribed(0), false],
   ['cannot close its incident', 200, 'sent-stays-open', subscribed(1), true],
   ['did not accept the test page: no key', 200, 'failed', {}, false],
-  ['names no paging topic', 200, 'no-topic', {}, false],
+  ['no one was paged', 200, 'an outcome of another version', {}, false],
   ['paging was not tested', 403, '', {}, false],
 ])('doctor --page says "%s"', async (text, status, outcome, GetTopicAttributes, isReady) => {
   fakeAws({ GetTopicAttributes });

@@ -45,8 +45,8 @@ test('the table fits 80 columns with long names, and shows a broken rule in its 
       ...{ reason: `${application} fails. `.repeat(3), setting: null, broken: ['heals'] },
     }),
   );
-  const app = config.applications['shop'] as ApplicationConfig;
-  const circumstances = { application, app, hits: 'home', hasPaging: false, isAsleep: false } as const;
+  const app = { ...(config.applications['shop'] as ApplicationConfig), watch: false };
+  const circumstances = { application, app, hits: 'home', isAsleep: false } as const;
   const text = [
     formatTableHead(circumstances, rows.length),
     ...rows.map((row) => formatTableRow(circumstances, row)),
@@ -57,6 +57,6 @@ test('the table fits 80 columns with long names, and shows a broken rule in its 
     /users only +120\.0 min +30\.0 min +13\.8 min\n +What failed: Kinesis, CloudWatch\.\n.*\(armed\).*Broken: heals.*In 2020-11, Muster broke its own rules: heals/s,
   );
   expect(text).toMatch(/^2026-05 .* press:\n {46}failure-modes\.dev\S+$/m);
-  expect(text).toContain('No one is paged: add paging. People notice after 15 minutes.');
+  expect(text).toContain('No one is paged: remove "watch: false". People notice after 15 minutes.');
   expect(text).toMatch(/--app chooses another.*without its group all.*the real outages lasted hours\.$/s);
 });

@@ -160,7 +160,7 @@ describe('publishPagerMessage', () => {
   };
   const sent = async (change: object = {}) => {
     const calls = fakeAws({ Publish: {} });
-    await publishPagerMessage(TOPIC, { ...page, ...change });
+    await publishPagerMessage({ paging: { topicArn: TOPIC } }, { ...page, ...change });
     const { Subject, Message, ...rest } = calls[0]?.input ?? {};
     const texts = JSON.parse(String(Message)) as Record<string, string>;
     return { region: calls[0]?.region, subject: String(Subject), texts, rest };
@@ -187,6 +187,6 @@ describe('publishPagerMessage', () => {
   });
   test('throws when SNS rejects the pager message', async () => {
     fakeAws({ Publish: clientError('NotFound') });
-    await expect(publishPagerMessage(TOPIC, page)).rejects.toThrow('NotFound');
+    await expect(publishPagerMessage({ paging: { topicArn: TOPIC } }, page)).rejects.toThrow('NotFound');
   });
 });

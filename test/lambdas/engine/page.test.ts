@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { OperationKind } from '../../../core/base/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
 import { formatApprovalPage, PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
@@ -156,9 +156,11 @@ describe('pageIfDue', () => {
   test('a self-test never pages anyone', async () => {
     expect((await page({}, { kind: 'self-test', posted: false })).calls).toEqual([]);
   });
-  test('no page is sent when muster.yaml has no paging topic', async () => {
-    const { calls, told } = await page({}, { topic: false });
-    expect([calls, told]).toEqual([[], []]);
+  test('without the key `paging`, the page goes to Muster’s own topic', async () => {
+    vi.stubEnv('MUSTER_MACHINES', 'arn:aws-cn:states:cn-north-1:444455556666:stateMachine:dr');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { calls } = await page({}, { topic: false });
+    expect(calls).toMatchObject([{ input: { TopicArn: 'arn:aws-cn:sns:cn-north-1:444455556666:dr-pages' } }]);
   });
 });
 

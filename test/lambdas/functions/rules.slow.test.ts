@@ -104,7 +104,7 @@ afterAll(() => {
 beforeEach(() => {
   planted.by = {};
   // The report finds nothing in AWS.
-  fakeAws({ SendTaskSuccess: {} });
+  fakeAws({ SendTaskSuccess: {}, Publish: {} });
 });
 
 const property = (ways: readonly Way[], moves: fc.Arbitrary<Moves>) =>

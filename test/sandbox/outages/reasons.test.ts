@@ -9,7 +9,7 @@ const COSTLY = { hits: 'home', move, failed_min: 14, waiting_min: 10, down_min: 
 const SILENT = { hits: 'standby', failed_min: 0, told_s: null };
 
 test.each([
-  ['replica', '2026-05', /costs more than waiting.* 8\.0 minutes.* over 42 minutes\. "paging"/, COSTLY],
+  ['replica', '2026-05', /costs more than waiting.* 8\.0 minutes.* over 42 minutes\.$/, COSTLY],
   ['aurora', '2025-10', /assumes that Route 53 accepts changes.*strategy: stop/, { ...COSTLY, failed_min: 5 }],
   ['both', '2024-07', /8\.0 minutes\. Without a move, a health check/, { ...COSTLY, isServedByStandby: true }],
   [

@@ -122,7 +122,7 @@ test('a request that waits for approval does not hold the page back', () =>
     expect(listPages(story)).toContain(WRITE_PAGE);
   }));
 
-test('without a pager, the approvers are mentioned', () => {
+test('without the key `paging`, the approvers are paged and mentioned', () => {
   const { paging: _, ...config } = buildShape(SERVERLESS);
   return play(async (story) => {
     await failWrites(story);
@@ -130,6 +130,7 @@ test('without a pager, the approvers are mentioned', () => {
     expect(story.readSlack()).not.toMatch(/@(U0)?chen/i);
     await story.wait(3.5);
     expect(story.readSlack()).toMatch(/@(U0)?chen/i);
+    expect(listPages(story)).toEqual([WRITE_PAGE]);
   }, config);
 });
 

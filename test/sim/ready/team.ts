@@ -62,7 +62,6 @@ function writeConfig({ file, application, keys = {}, edit = (text) => text }: Se
   const app = written.applications[name];
   for (const [key, value] of Object.entries(keys))
     app[key] = typeof value === 'object' ? { ...app[key], ...value } : value;
-  written.paging ??= { topicArn: `arn:aws:sns:${app.standby}:111122223333:pages` };
   // With one application, `/dr status` shows no list.
   if (names.length === 1) written.applications.wiki = buildNeighbour(app.home, app.standby);
   return { configText: JSON.stringify(written), name };

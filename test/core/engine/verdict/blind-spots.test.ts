@@ -48,7 +48,7 @@ test.each<[string, ApplicationConfig, readonly string[]]>([
 test.each(['muster.yaml', ...readdirSync('examples/configs').map((file) => `examples/configs/${file}`)])(
   '%s has no blind spot',
   (file) => {
-    expect(Object.values(readApplications(file)).flatMap(listBlindSpots)).toEqual([]);
+    expect(Object.values(readApplications(file)).flatMap((app) => listBlindSpots(app))).toEqual([]);
   },
 );
 

@@ -380,7 +380,6 @@ describe('the setting `armed`', () => {
   test.each<[RegExp, Change]>([
     [/armed\.veto_s.*30.*900/s, inShop({ armed: { veto_s: 29 } })],
     [/armed\.maxLoss_s/, inShop({ armed: { maxLoss_s: 3_601 } })],
-    [/armed.*configure paging/s, (raw) => delete raw['paging']],
     [/armed.*watch: false/s, inShop({ watch: false })],
     [/armed.*homeCheckId/s, inShop({ traffic: getShop().traffic })],
     [/armed.*first wave of the group all/s, (raw) => Object.assign(raw, { groups: { all: [['blog'], ['shop']] } })],

@@ -162,10 +162,10 @@ describe('a solo vote', () => {
 });
 
 test.each([
-  ['without paging, no one would be told', 20, /^paging:\n(?: .*\n)+/m, /configure paging/],
-  ['after the last request there is nothing left to approve', 30, undefined, /write less than 30/],
-])('invalid settings for solo approval are refused: %s', (_, minutes, without, fix) => {
+  ['needs no key `paging`', 20, /^$/],
+  ['is refused if no request is open any more by then', 30, /write less than 30/],
+])('solo approval %s', (_, minutes, fix) => {
   const text = EXAMPLE_YAML.replace('promote: { people: 2,', `promote: { people: 2, alone_after_minutes: ${minutes},`);
-  const result = parseConfig(without === undefined ? text : text.replace(without, ''));
+  const result = parseConfig(text.replace(/^paging:\n(?: .*\n)+/m, ''));
   expect(result.ok ? '' : result.failure.map((one) => formatConfigProblem(one)).join('\n')).toMatch(fix);
 });

@@ -213,10 +213,8 @@ describe('paging for a paused automatic failover', () => {
   });
 
   const DISARMED = buildTestConfig();
-  test('a pause page requires a paused step, a paging topic and `armed`', async () => {
-    const { paging: _, ...withoutTopic } = CONFIG;
+  test('a pause page requires a paused step and `armed`', async () => {
     expect(await page(createPausedWorld(CONFIG, []))).toEqual([]);
-    expect(await page(createPausedWorld(withoutTopic))).toEqual([]);
     expect(await page(createPausedWorld(DISARMED))).toEqual([]);
   });
 });

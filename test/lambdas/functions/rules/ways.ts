@@ -21,10 +21,7 @@ export interface Beginning {
 }
 
 function beginning(way: Way, kind: OperationKind, change: Parameters<typeof example>[0] = () => undefined): Beginning {
-  const config = example((raw) => {
-    Reflect.deleteProperty(raw, 'paging');
-    change(raw);
-  });
+  const config = example(change);
   const terms = createTerms(config, kind, 'shop');
   const { app } = terms;
   if (app === undefined) throw new Error('the example has the application shop');
