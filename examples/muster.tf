@@ -25,3 +25,7 @@ module "muster_home" {
 output "request_url" {
   value = module.muster.outputs["muster"].RequestUrl
 }
+
+output "paging" {
+  value = module.muster.paging
+}

@@ -81,3 +81,8 @@ output "outputs" {
   description = "What each stack prints: RequestUrl is the address for Slack."
   value       = { for name, stack in aws_cloudformation_stack.muster : name => stack.outputs }
 }
+
+output "paging" {
+  description = "What remains to be done before a page reaches someone. Terraform cannot see a topic's subscribers."
+  value       = jsondecode(file("${path.module}/stacks.json")).paging
+}

@@ -127,14 +127,20 @@ describe('init without Slack ids', () => {
   const init = (out: string, more: readonly string[] = [], environment = {}) =>
     cli.muster(['init', ...REGIONS, ...NAMES, '--out', out, ...more], environment);
 
+  test('without an e-mail address, init’s last lines say that no one is paged', async () => {
+    const said = await init('unheard.yaml');
+    expect(said.status).toBe(0);
+    expect(said.out.split('\n').slice(-15).join(' ')).toContain('No one is paged until you set deployment.alarmEmail');
+    expect(await written('unheard.yaml')).not.toHaveProperty('paging');
+  });
+
   test('init writes placeholders for missing Slack ids, and doctor reports them', async () => {
     const ana = { AWS_ACCESS_KEY_ID: 'ana', AWS_SECRET_ACCESS_KEY: 'any' };
     const said = await init('open.yaml', ['--me', 'Ana', '--email', 'ops@example.com'], ana);
     expect(said).toMatchObject({ status: 0 });
-    expect(said.out).not.toContain('No one is paged yet');
+    expect(said.out).toMatch(/confirm the e-mail from AWS to\s+ops@example.com/);
     expect(await written('open.yaml')).toMatchObject({
       deployment: { alarmEmail: 'ops@example.com', protected: false },
-      paging: { topicArn: 'arn:aws:sns:us-west-2:111122223333:muster-pages' },
       people: { ana: { aws: ['arn:aws:iam::111122223333:user/ana'] } },
       applications: {
         shop: {
