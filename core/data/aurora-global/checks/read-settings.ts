@@ -67,7 +67,7 @@ export async function readAuroraSettings(
   return {
     ...shared,
     port: cluster.Port,
-    forwardsLocalWrites: !cluster.LocalWriteForwardingStatus.startsWith('disabl'),
+    forwardsLocalWrites: ['enabled', 'enabling', 'requested'].includes(cluster.LocalWriteForwardingStatus),
     backupRetention_days: cluster.BackupRetentionPeriod,
     modifyCommand,
     parameterStatuses: [

@@ -174,7 +174,14 @@ const DATABASES: readonly Case[] = [
   ['the reader, where both regions serve', 'hold', { DB_HOST: READER }, { app: { serves: 'both' } }],
   ['the reader of one instance', '', { DB_HOST: READER }, { instanceCount: 1 }],
   ['the reader, as at home', '', { DB_HOST: READER }, { home: { DB_HOST: atHome('shop-use1.cluster-ro-') } }],
-  ...Object.entries({ enabled: '', enabling: '', requested: '', disabling: 'hold', disabled: 'hold' }).map(
+  ...Object.entries({
+    enabled: '',
+    enabling: '',
+    requested: '',
+    disabling: 'hold',
+    disabled: 'hold',
+    null: 'hold',
+  }).map(
     ([forwarding, expected]): Case => [
       `the reader, whose forwarding is ${forwarding}`,
       expected,
