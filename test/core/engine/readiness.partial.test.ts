@@ -61,9 +61,12 @@ function formatDialog(state: Readiness): string {
   return JSON.stringify(renderApprovalModal({ ...operation, request } as Operation, TEAM_CONFIG, streams.now));
 }
 
-describe.each(PARTIAL_CHECK_IDS)('if only the check %s fails', (check) => {
+describe.each<[ReadinessCheckId, { entrance?: string }]>([
+  ...PARTIAL_CHECK_IDS.map((check): [ReadinessCheckId, object] => [check, {}]),
+  ['load-balancers', { entrance: 'admin.example.com' }],
+])('if only the check %s fails (%o)', (check, place) => {
   // The dialog repeats a failure of this length below its fields.
-  const state = toState(toFailure(`the standby lacks ${'a-long-name.'.repeat(12)}com`, check));
+  const state = toState({ ...toFailure(`the standby lacks ${'a-long-name.'.repeat(12)}com`, check), ...place });
 
   test('every view of a rescue says that some requests will still fail', () => {
     const alert = { ...NO_FINDINGS, alert: { since: START_TIME, isPartial: true } };
@@ -89,6 +92,10 @@ test.each([
     expect(text).toContain(IMAGE.what);
     expect(text).not.toMatch(PARTIAL);
   }
+});
+
+test('a name that stays at home fails only some requests', () => {
+  expect(toReadinessNotice(toState(toFailure('admin stays at home', 'entrances')), START_TIME).isPartial).toBe(true);
 });
 
 test('a failure of some requests does not hide that Muster has never seen the standby serve', () => {
