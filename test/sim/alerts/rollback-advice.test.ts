@@ -64,6 +64,16 @@ test.each<[string, ShapeWord[], string[]]>([
   expect(broken).toEqual([]);
 });
 
+test('no view advises a rollback while the writer is in the standby, whose new tasks may be locked out', async () => {
+  const broken = await tellStory(buildShape(AURORA), async (story) => {
+    const views = await readViews(story, ['hand:switchover', 'broken-release']);
+    const home = (await story.world.person('U0ANA').openHome()).text;
+    expect(views.page).toContain('shop is down');
+    for (const [view, text] of Object.entries({ ...views, home })) expect(text, view).not.toContain('roll back');
+  });
+  expect(broken).toEqual([]);
+});
+
 test('the alert and the status advise a rollback until the move is approved', async () => {
   const broken = await tellStory(buildShape(AURORA), async (story) => {
     await story.begin('broken-release');
