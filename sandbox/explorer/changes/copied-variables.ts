@@ -1,5 +1,6 @@
 import type { DescribeTaskDefinitionResponse } from '@aws-sdk/client-ecs';
-import type { Side } from '../../../core/base/side.ts';
+import { SIDES, type Side } from '../../../core/base/side.ts';
+import { listServicesOfKind } from '../../../core/compute/rules.ts';
 import { getDatabaseRules, hasDatabase } from '../../../core/data/kinds.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { sampleLoad } from '../../world/capacity.ts';
@@ -12,13 +13,19 @@ export function getEndpoint({ config, services }: RunningApplication, side: Side
   return services.rds.endpointOf(config[side], name) ?? '';
 }
 
-/** Gives all tasks these variables in place of those that name a database. The simulated writes ignore them. */
+/** Gives the application's tasks these variables in place of those that name a database. The simulated writes ignore them. */
 export function setDatabaseVariables({ config, services }: RunningApplication, home: Variables, standby = home): void {
+  const families = listServicesOfKind(config, 'ecs').flatMap((one) =>
+    SIDES.map((side) => `${one[side].cluster}-${one[side].service}`),
+  );
   const { operations } = services.ecs.service;
   const describe = operations['DescribeTaskDefinition'] as (input: never, call: unknown) => unknown;
   Object.assign(operations, {
     DescribeTaskDefinition: (input: never, call: { region: string }) => {
       const answer = structuredClone(describe(input, call)) as DescribeTaskDefinitionResponse;
+      // All applications of an account share one ECS.
+      if (!families.includes(answer.taskDefinition?.family ?? '')) return answer;
+
       const added = Object.entries(call.region === config.home ? home : standby);
       for (const container of answer.taskDefinition?.containerDefinitions ?? [])
         container.environment = [
