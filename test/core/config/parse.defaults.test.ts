@@ -25,6 +25,12 @@ describe('configuration defaults', () => {
     });
   });
 
+  test.each(['promote', 'delete'] as const)('writing some keys of approvals.%s changes no other key', (kind) => {
+    const unwritten = approvals({});
+    for (const [key, value] of Object.entries(unwritten[kind]))
+      expect(approvals({ [kind]: { people: 2, [key]: value } })).toEqual(unwritten);
+  });
+
   test('a person is not an approver by default', () => {
     expect(buildTestConfig().people['dee']).toMatchObject({ approver: false });
   });

@@ -61,17 +61,17 @@ test.each([
 });
 
 test.each([
-  [{ people: 2 }, true, true],
-  [{ people: 2 }, false, false],
-  [{ people: 3 }, true, false],
-  [{ people: 2, requesterCounts: true }, true, false],
-  [{ people: 2, requesterCounts: false }, true, false],
-  [undefined, true, false],
-])('approvals.delete %j, with mayDelete: %s, warns that the requester counts: %s', (rule, mayDelete, isWarned) => {
+  [undefined, true],
+  [{ people: 2, expires_minutes: 60 }, true],
+  [{ people: 2, requesterCounts: true }, false],
+  [{ people: 1 }, false],
+])('with two approvers, approvals.delete %j warns that no approver can request a deletion: %s', (rule, isWarned) => {
   const warnings = warningsOf((shop, file) => {
     file.applications = { shop };
-    shop.database.mayDelete = mayDelete;
+    file.people.chen.approver = false;
     file.approvals.delete = rule;
   });
-  expect(warnings.join().includes('the requester counts as one')).toBe(isWarned);
+  const step =
+    /only 2 approvers.*Name one more approver, or write `approvals: { delete: { people: 2, requesterCounts: true } }`/s;
+  expect(warnings).toEqual(isWarned ? [expect.stringMatching(step)] : []);
 });
