@@ -70,9 +70,13 @@ export const formatApproverNames = (config: Config): string =>
 export function checkSlackAccount(config: Config, account: SlackAccount): Refusal | undefined {
   const why = findIneligibilityReason(account, config.slack.team_id);
   if (why === undefined) return undefined;
-  return why === OTHER_WORKSPACE_REASON
-    ? refuse('wrong-team')
-    : refuse('guest-or-bot', { why, approvers: formatApproverNames(config) });
+  return why === OTHER_WORKSPACE_REASON ? refuse('wrong-team') : refuseIneligible(config, account.userId, why);
+}
+
+/** Refuses a guest, a bot or a deactivated account, and names the other approvers. */
+export function refuseIneligible(config: Config, account: string, why: string): Refusal {
+  const others = listIdentities(config).filter((one) => one.approver && !listPersonAccounts(one).includes(account));
+  return refuse('guest-or-bot', { why, approvers: formatPeopleNames(others) });
 }
 
 export const formatPeopleNames = (people: readonly Identity[]): string =>

@@ -8,6 +8,8 @@ export interface AccountStanding {
   readonly problem?: string;
   /** True if the problem also refuses a vote from the command line, which an unknown or outdated id does not. */
   readonly isIneligible?: true;
+  /** True if Slack knows no such account, which then says nothing about the person. */
+  readonly isUnknown?: true;
 }
 
 export interface GroupStanding {
@@ -35,7 +37,7 @@ export const listAllApprovers = (config: Config): readonly Identity[] =>
 
 /** Judges the answer of users.info, which is an account or Slack's error code, by the rules of a real vote. */
 export function judgeAccount({ slack }: Config, id: string, answer: SlackAccount | string): AccountStanding {
-  if (typeof answer === 'string') return { problem: `is not known to Slack (${answer})` };
+  if (typeof answer === 'string') return { problem: `is not known to Slack (${answer})`, isUnknown: true };
   const reason = findIneligibilityReason(answer, slack.team_id);
   if (reason !== undefined) return { problem: `is ${reason}`, isIneligible: true };
   return answer.userId === id ? {} : { problem: `is now ${answer.userId} in Slack` };
@@ -57,12 +59,29 @@ export function isOutsideGroup({ slack }: Identity, { accounts, group }: Voters)
 }
 
 /**
- * Returns whether the person's vote would count in Slack (lambdas/slack/context.ts) or from the command line
- * (lambdas/slack/cli-responder.ts). An account without an answer counts.
+ * Returns the problem that refuses a person at the command line, such as "is deactivated". Undefined if one of their
+ * accounts may still work, as one without an answer does.
  */
-export function canStillVote({ slack, aws = [] }: Identity, { accounts, group }: Voters): boolean {
-  const memberIds = slack.filter((id) => !group?.outsiders.includes(id));
+export function findIneligibility(person: Identity, accounts: Voters['accounts']): string | undefined {
+  const standings = listRealAccounts(person)
+    .map((id) => accounts[id])
+    .filter((standing) => !standing?.isUnknown);
+  return standings.every((standing) => standing?.isIneligible) ? standings[0]?.problem : undefined;
+}
+
+/** Returns the person's Slack accounts that are not known to be outside the group. */
+export const listPossibleMembers = (person: Identity, group: GroupStanding | undefined): readonly string[] =>
+  person.slack.filter((id) => !group?.outsiders.includes(id));
+
+/**
+ * Returns whether the person's vote would count in Slack (lambdas/slack/context.ts) or from the command line
+ * (lambdas/slack/terminal-access.ts). An account without an answer counts.
+ */
+export function canStillVote(person: Identity, { accounts, group }: Voters): boolean {
+  const memberIds = listPossibleMembers(person, group);
   if (group?.error === undefined && memberIds.some((id) => accounts[id]?.problem === undefined)) return true;
-  const isEligible = slack.length === 0 || slack.some((id) => !accounts[id]?.isIneligible);
-  return aws.length > 0 && isEligible && (group === undefined || group.error !== undefined || memberIds.length > 0);
+
+  const { aws = [] } = person;
+  const mayBeMember = group === undefined || memberIds.length > 0;
+  return aws.length > 0 && mayBeMember && findIneligibility(person, accounts) === undefined;
 }

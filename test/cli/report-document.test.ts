@@ -98,7 +98,7 @@ test('a report from before ledger version 5 prints the restore commands, and its
   const promote = buildPromote();
   const events = history.events.map((event) => ({ ...event, v: 4 as const }));
   const data = buildReport(promote, { ...history, events }, TEAM_CONFIG, { findings: [], pastRuns: [] }, hashText);
-  const responder = new CliResponder({} as never, TEAM_CONFIG, undefined);
+  const responder = new CliResponder({} as never, TEAM_CONFIG);
   responder.setResult({ data, text: '', appendix: buildLostRowsAppendix(data, promote) });
   answer = responder.toCliResponse(null);
   await ask('--markdown');

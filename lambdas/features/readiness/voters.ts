@@ -51,14 +51,21 @@ export async function observeVoters(
   const lookUpGroup = async (slack: Directory): Promise<void> => {
     if (!isGroupDue) return;
     const answer = findAnswer(await slack.listUserGroupMembers(approverGroup, team_id), GROUP_ERRORS);
-    if (answer !== undefined) group = { ...judgeGroup(config, approverGroup, answer), at: now };
+    if (answer === undefined) return;
+    // A group that can no longer be read admits no one who was outside it.
+    const kept = typeof answer === 'string' && group && { outsiders: group.outsiders };
+    group = { ...judgeGroup(config, approverGroup, answer), ...kept, at: now };
   };
   const lookUpAccounts = async (slack: Directory): Promise<void> => {
     for (let start = 0; start < dueIds.length && budget.getRemaining_ms() > 0; start += BATCH_SIZE) {
       const answers = await Promise.all(
         dueIds.slice(start, start + BATCH_SIZE).map(async (id) => {
           const answer = findAnswer(await slack.readAccount(id), ACCOUNT_ERRORS);
-          if (answer !== undefined) accounts.set(id, { ...judgeAccount(config, id, answer), at: now });
+          if (answer === undefined) return undefined;
+          // A deactivated account stays so when Slack no longer finds it.
+          const last = accounts.get(id);
+          const standing = typeof answer === 'string' && last?.isIneligible ? last : judgeAccount(config, id, answer);
+          accounts.set(id, { ...standing, at: now });
           return answer;
         }),
       );
