@@ -8,6 +8,7 @@ import { readTruth, type Truth } from '../truth/truth.ts';
 import { ADVICE } from './advice.ts';
 import { ATTENTION } from './attention.ts';
 import { type Posted, readPost } from './claims.ts';
+import { ENTRANCE_PAGES } from './entrance-pages.ts';
 import { ENTRANCES } from './entrances.ts';
 import { ESTIMATES } from './estimates.ts';
 import { EXITS } from './exits.ts';
@@ -54,6 +55,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...ROTATION,
   ...MODE,
   ...ENTRANCES,
+  ...ENTRANCE_PAGES,
   ...PAGES,
   ...REPORTS_OF_WATCH,
   ...WORK,

@@ -16,6 +16,7 @@ const SHOP: readonly ShapeWord[] = ['aurora', 'ecs', 'stop'];
 const LABELS = ['api', 'admin', 'pay', 'img', 'ws'];
 const ERROR = { status: 503 };
 const API_FAILS = 'api.shop.example.com fails (HTTP 503)';
+const API_PAGE = 'ALARM: Muster: an entrance of shop fails: api.shop.example.com';
 
 /** Gives each application so many further entrances with a `healthUrl`, and the shop a service for the first. */
 function build(count: number, ...shapes: readonly (readonly ShapeWord[])[]): Config {
@@ -63,7 +64,7 @@ test('every view names a failing entrance, also during a mute, until a promote c
     await story.look('mute shop 30m release');
     setFault(story, 'api', 'home', ERROR);
     await story.wait(4.5);
-    expect(story.readSlack()).toMatch(/shop: api.shop.example.com fails\* \(HTTP 503\) since .*\n.*No one was paged/);
+    expect(story.readSlack()).toMatch(/shop: api.shop.example.com fails\* \(HTTP 503\) since .*\nCheck its service/);
     const status = await story.look('status shop');
     expect(status).toContain(`${API_FAILS}.* The main entrance passes its check.`);
     expect(status).not.toMatch(/serves users|Open drill|Not watched/);
@@ -82,6 +83,20 @@ test('every view names a failing entrance, also during a mute, until a promote c
     expect(await story.look('failback shop')).toContain('api.shop.example.com fails');
   }),
 );
+
+test('an entrance that outlasts a mute pages once, and its incident closes', () =>
+  play(build(1, SHOP), async (story) => {
+    await story.look('mute shop 5m release');
+    const repair = await story.begin('entrance:home-503');
+    await story.wait(4.4);
+    expect(story.pages).toEqual([]);
+    await story.wait(4);
+    expect(story.pages).toEqual([expect.stringContaining(API_PAGE)]);
+
+    repair();
+    await story.wait(11);
+    expect(story.pages.slice(1)).toEqual([expect.stringMatching(/^OK: /)]);
+  }));
 
 test('a deployment, a sign-in redirect, allow lists and a cold standby post nothing', () =>
   play(build(5, [...SHOP, 'cold']), async (story) => {
@@ -108,7 +123,7 @@ test('a service at 0 posts nothing, not even while it starts again, and hides no
       getComputeKind(service).setCountByHand(story.app, service, 'home', count, story.callByHand.bind(story));
     await scale(0);
     await story.wait(7);
-    expect(story.readSlack(story.startedAt_ms)).toBe('');
+    expect([story.readSlack(story.startedAt_ms), story.pages]).toEqual(['', []]);
     expect(await readTab(story)).toContain(API_FAILS);
     setFault(story, 'admin', 'home', ERROR);
     await story.wait(4.5);
@@ -147,7 +162,7 @@ test('a bad release in both regions ends readiness, and is no reason to move bes
     await story.wait(5);
     expect(story.readSlack()).toContain('*Works:* the main entrance');
     expect(await story.look('promote shop')).toContain(`Muster cannot tell whether users can write: ${API_FAILS}`);
-    expect(story.pages).toEqual([]);
+    expect(story.pages).toEqual([expect.stringContaining(API_PAGE)]);
   }));
 
 test('a failing entrance at home does not turn off the gate of a planned move', () =>
@@ -168,7 +183,7 @@ test('failing entrances neither start nor delay an armed promote, nor lengthen i
       setFault(story, 'admin', 'home', fault && { how: 'hang' });
       setFault(story, 'api', 'standby', fault);
       await story.wait(6);
-      expect([story.listOperations(), story.pages]).toEqual([[], []]);
+      expect([story.listOperations(), story.pages.length]).toEqual([[], fault ? 1 : 0]);
       const lost_ms = story.now_ms();
       story.setHomeServes(false);
       await story.wait(2);
@@ -208,7 +223,7 @@ test.each([
   ),
 );
 
-test('the entrances of three applications that fail within two runs get one message', () =>
+test('the entrances of three applications that fail within two runs get one message and one page', () =>
   play(build(2, SHOP, SHOP, SHOP), async (story) => {
     const earlierCount = countMessages(story);
     for (const app of story.world.applications) {
@@ -216,7 +231,8 @@ test('the entrances of three applications that fail within two runs get one mess
       await story.wait(0.5);
     }
     await story.wait(5);
-    expect([countMessages(story) - earlierCount, story.pages]).toEqual([1, []]);
+    expect(countMessages(story) - earlierCount).toBe(1);
+    expect(story.pages).toEqual([expect.stringContaining('ALARM: Muster: 6 entrances of shop, blog, wiki fail')]);
     expect(story.readSlack()).toContain('6 entrances of shop, blog, wiki fail');
   }));
 

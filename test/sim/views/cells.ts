@@ -60,6 +60,13 @@ const FAILING_WRITES = [
   'home/both/writes-500/5',
 ];
 
+const FURTHER_ENTRANCE = [
+  'home/home/503/100+entrance',
+  'home/home/hang/100+entrance+heals',
+  'home/standby/503/100+entrance',
+  'away/standby/503/100+entrance',
+];
+
 const BACK_BY_HAND = [
   'back/home/503/0/lag',
   'back/home/503/0+forced',
@@ -80,5 +87,6 @@ export const listCells = (turns: readonly number[]): string[] => [
   ...HEALTHY,
   ...AFTER_THE_ALERT,
   ...FAILING_WRITES,
+  ...FURTHER_ENTRANCE,
   ...BACK_BY_HAND,
 ];

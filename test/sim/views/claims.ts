@@ -95,7 +95,7 @@ export const CLAIMS = {
   /** A promote's plan or dialog that does not mention the outage. */
   calm: {
     pattern:
-      /^(?!.*(Failed in|Why:|Health checks:|open alert|checks pass|Not known|does not answer|test write gets)).*REAL promote/s,
+      /^(?!.*(Failed in|Why:|Health checks:|open alert|checks pass|Not known|does not answer|test write gets|api\.\S+ fails)).*REAL promote/s,
     isFalse: ({ failingShare, isAway }) => failingShare > 0 && !isAway,
     madeIn: HEALTHY,
     onBoardIn: null,

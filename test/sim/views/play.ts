@@ -1,6 +1,7 @@
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import { MINUTE_MS } from '../../../sandbox/explorer/stage.ts';
 import { listUserRegions } from '../../../sandbox/rehearsal/user-regions.ts';
+import type { RunningEntrance } from '../../../sandbox/world/applications.ts';
 import type { Story } from '../stories/story.ts';
 import { type Cell, lacks } from './cell.ts';
 import { breakDependency } from './dependencies.ts';
@@ -45,19 +46,28 @@ export interface Played {
 /** The watch's record is good for 17.5 minutes, and no view can know better before then. */
 const WATCH_LATE_MIN = 19;
 
-function readTruth(story: Story, { noise, users }: Cell): Truth {
+/** The share of users that a further entrance has. It is not the whole application, and not most of it. */
+const ENTRANCE_SHARE = 0.25;
+
+/** Returns the entrance that the cell's outage hits. */
+const getEntrance = ({ app }: Story, { has }: Cell): RunningEntrance =>
+  (has('entrance') ? app.entrances[1] : undefined) ?? app.entrances[0];
+
+function readTruth(story: Story, cell: Cell): Truth {
   const { world, app } = story;
+  const { noise, users } = cell;
   const readShare = (region: string): number => {
     if (!story.serves(region)) return 1;
-    return noise ? 0 : app.application.faultShare(region);
+    return noise ? 0 : getEntrance(story, cell).application.faultShare(region);
   };
   const shares = listUserRegions(world, app).map(readShare);
+  const weight = cell.has('entrance') ? ENTRANCE_SHARE : 1;
   const faultShares = { home: readShare(app.config.home), standby: readShare(app.config.standby) };
   return {
     isAway: story.isMovedAway(app) && users !== 'back',
     faultShares,
     isWell: (users === 'both' ? Object.values(faultShares) : shares).every((share) => share === 0),
-    failingShare: shares.reduce((sum, share) => sum + share, 0) / shares.length,
+    failingShare: (weight * shares.reduce((sum, share) => sum + share, 0)) / shares.length,
   };
 }
 
@@ -135,13 +145,15 @@ async function playBeforeFaults(story: Story, cell: Cell): Promise<void> {
   if (users === 'back') await returnByHand(story, cell);
 }
 
-async function playAfterAlert(story: Story, { has }: Cell): Promise<void> {
+async function playAfterAlert(story: Story, cell: Cell): Promise<void> {
+  const { has } = cell;
   if (has('fallback')) await awaitFallback(story);
   if (has('moved')) await promote(story);
   if (has('aborted')) await requestAndAbort(story);
   if (has('heals-unwatched')) breakDependency(story, 'watch');
   if (!has('heals') && !has('heals-unwatched')) return;
-  for (const side of SIDES) story.app.fail(story.app.config[side], undefined);
+  for (const side of SIDES)
+    (has('entrance') ? getEntrance(story, cell) : story.app).fail(story.app.config[side], undefined);
   await story.wait(has('heals') ? 12 : WATCH_LATE_MIN + 1);
 }
 
@@ -172,7 +184,7 @@ export const playCell = (cell: Cell): Promise<Played> =>
     const readNotifications = (cell.habit ?? cell.noise) ? readSinceStart : followNotifications(story);
     const began_ms = story.now_ms();
     const getElapsed_min = (): number => (story.now_ms() - began_ms) / MINUTE_MS;
-    if (outage) app.fail(app.config[outage.side], outage.fault);
+    if (outage) (cell.has('entrance') ? getEntrance(story, cell) : app).fail(app.config[outage.side], outage.fault);
     if (cell.has('lost')) story.setHomeServes(false);
     if (dependency) breakDependency(story, dependency);
     if (cell.has('blip')) await failOneCheck(story);

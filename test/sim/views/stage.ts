@@ -6,6 +6,7 @@ import { withFront } from '../../../sandbox/explorer/settings/closed-settings.ts
 import { buildSeedChanges, prepareWorld } from '../../../sandbox/explorer/settings/settings.ts';
 import { watchInvariants } from '../../../sandbox/rehearsal/invariants/watch.ts';
 import { START_MS } from '../../../sandbox/rehearsal/rehearse.ts';
+import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { createWorld } from '../../../sandbox/world/world.ts';
 import { VirtualClock } from '../../../simulator/clock.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';
@@ -24,7 +25,8 @@ function buildConfig(cell: Cell): Config {
   if (cell.users === 'both') shop.push('both');
   // A world closes the load balancers of all its applications, so each needs a front.
   const blog: ShapeWord[] = ['no-db', 'no-compute', findClosure(cell) ? 'cdn' : 'record', 'home=eu-west-1'];
-  const { groups, ...ungrouped } = buildShape(shop, blog);
+  const shape = buildShape(shop, blog);
+  const { groups, ...ungrouped } = cell.has('entrance') ? withEntrances(1)(shape) : shape;
   const config = { ...ungrouped, ...(cell.has('group') && groups && { groups }) };
   const deployment = { ...config.deployment, ...(cell.has('lease') && { reserveConcurrency: false }) };
   return { ...(findClosure(cell) ? withFront(config) : config), deployment };

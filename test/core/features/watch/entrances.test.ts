@@ -86,7 +86,7 @@ test('200 failures take one line', () => {
   );
   expect(formatEntranceNews(news).replace(/<.*>/, 'TIME').split('\n')).toEqual([
     ':warning: *200 entrances of app0, app1, app2, app3, app4 and 195 more fail* since TIME: e0.test (HTTP 503), e1.test (HTTP 503), e2.test (HTTP 503) and 197 more.',
-    'Check their services first: a move takes a whole application along. No one was paged. `/dr status` lists them.',
+    'Check their services first: a move takes a whole application along. `/dr status` lists them.',
   ]);
 });
 

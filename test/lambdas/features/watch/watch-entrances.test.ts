@@ -3,6 +3,7 @@ import { toEvents } from '../../../../core/engine/ledger/ledger.ts';
 import { listEntranceHealth } from '../../../../core/engine/watch/watch-findings.ts';
 import { checkEntrance } from '../../../../lambdas/features/watch/check-entrance.ts';
 import { getShop } from '../../../core/fixture.ts';
+import { clientError } from '../../aws.ts';
 import { API, withApiEntrance } from '../../entrances-fixture.ts';
 import { fakeNetwork, type Net } from '../../web.ts';
 import { CONFIG, ledger, slack, useWatchedShop, watched } from './watched-shop.ts';
@@ -12,13 +13,25 @@ useWatchedShop();
 const app = withApiEntrance(getShop());
 const UNSENT = Object.assign(new Error('EMFILE'), { code: 'EMFILE' });
 
+/** The accepted pages, each as its state and its incident. */
+let pages: string[];
+let isSnsRefusing: boolean;
+
+function publish({ Message }: { readonly Message: string }): object {
+  if (isSnsRefusing) return clientError('AuthorizationError');
+  const { AlarmName, NewStateValue } = JSON.parse(JSON.parse(Message).https);
+  if (AlarmName.startsWith('entrance-')) pages.push(`${NewStateValue} ${AlarmName}`);
+  return {};
+}
+
 /** Runs the watch a minute later. Returns the public name's state, and how many requests it got. */
 async function run(reply: (nth: number) => ReturnType<Net['ask']>, mainStatus = 200): Promise<string> {
   let count = 0;
   fakeNetwork.ask = ({ host, servername }) =>
     host === '192.0.2.9' ? reply(count++) : { status: servername === API ? 200 : mainStatus };
   vi.setSystemTime(Date.now() + 60_000);
-  expect((await watched({}, undefined, { ...CONFIG, applications: { shop: app } })).run.failure).toBeUndefined();
+  const { failure } = (await watched({ Publish: publish }, undefined, { ...CONFIG, applications: { shop: app } })).run;
+  if (!isSnsRefusing) expect(failure).toBeUndefined();
   const events = toEvents(ledger.streams.get(ledger.watch('shop/entrances')) ?? []);
   return `${listEntranceHealth(app, events)[0]?.state} ${count}`;
 }
@@ -26,7 +39,12 @@ const countPosts = (): number => slack.posted.filter((text) => text.includes(API
 const pass = () => ({ status: 200 });
 const fail = () => ({ status: 503 });
 
+async function repeat(count: number, ...args: Parameters<typeof run>): Promise<void> {
+  for (let runs = 0; runs < count; runs += 1) await run(...args);
+}
+
 beforeEach(async () => {
+  [pages, isSnsRefusing] = [[], false];
   const { resolve } = fakeNetwork;
   fakeNetwork.resolve = (resolver, name, type) => (name === API ? ['192.0.2.9'] : resolve(resolver, name, type));
   await run(pass);
@@ -66,7 +84,43 @@ test('a message that Slack rejects is posted by the next run, once', async () =>
   slack.posted.length = 0;
   await run(fail);
   await run(fail);
-  expect(countPosts()).toBe(1);
+  expect([countPosts(), pages.length]).toEqual([1, 1]);
+});
+
+test('a page that SNS refuses is named in the message, and is sent by a later run, once', async () => {
+  isSnsRefusing = true;
+  await repeat(6, fail);
+  expect(slack.posted.filter((text) => /No.one.has.been.paged.yet/.test(decodeURIComponent(text)))).toHaveLength(1);
+
+  isSnsRefusing = false;
+  await repeat(2, fail);
+  expect([countPosts(), pages.length]).toEqual([1, 1]);
+});
+
+test('an entrance that comes and goes has one incident, and a new one after it has recovered', async () => {
+  for (const reply of [fail, pass, fail]) await repeat(4, reply);
+  await repeat(8, pass);
+  expect(pages).toEqual([expect.stringMatching(/^ALARM /)]);
+
+  await repeat(3, pass);
+  await repeat(4, fail);
+  expect(pages.slice(1)).toEqual([pages[0]?.replace('ALARM', 'OK'), expect.stringMatching(/^ALARM /)]);
+  expect(pages[2]).not.toBe(pages[0]);
+});
+
+test('an entrance that turns Muster away has not recovered, so its incident stays open', async () => {
+  await repeat(4, fail);
+  await repeat(11, () => ({ status: 403 }));
+  expect(pages).toEqual([expect.stringMatching(/^ALARM /)]);
+});
+
+test('an entrance has no page beside that of an outage, and gets one if it outlasts the outage', async () => {
+  await run(fail);
+  await repeat(4, fail, 503);
+  expect(pages).toEqual([]);
+
+  await repeat(2, fail);
+  expect(pages).toHaveLength(1);
 });
 
 test('hanging batches are sent whole, and none starts after the deadline', async () => {
