@@ -38,7 +38,8 @@ export const acceptedFindingsCheck: ReadinessCheck = {
 
       const id = `unused-accept ${name} `;
       // While users are in the standby, people may have moved an accepted part by hand until the failback.
-      if (context.isIntendedInStandby || outcomes.some((one) => mayHide(one, name))) return skip(id);
+      if (context.isIntendedInStandby || outcomes.some((one) => mayHide(one, name)))
+        return { ...skip(id), acceptedName: name };
       return warn(
         id,
         `readiness.accept has ${name}, and no finding has that name`,

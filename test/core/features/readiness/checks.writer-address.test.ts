@@ -276,6 +276,7 @@ describe.each(['ecs', 'eks', 'function'] as const)('a service of the kind %s', (
 
     expect(listFailures(before)).toHaveLength(1);
     expect(listFailures(lost)).toEqual(listFailures(before));
+    expect(summarize(lost)).toBe(summarize(before));
     expect(summarize(await check(repaired, { kind, before: lost, isHomeLost: true }))).toBe('');
   });
 });
