@@ -1,5 +1,6 @@
 import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { Config } from '../../core/base/config/schema.ts';
+import { withInstalledManual } from '../../core/base/manual-path.ts';
 import { getPagingTopicName } from '../../core/base/names.ts';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import { requireEnvVariable } from '../base/environment.ts';
@@ -45,6 +46,7 @@ export async function publishPagerMessage(
 ): Promise<void> {
   const topicArn = getPagingTopicArn(config);
   const [, , , region = '', account = ''] = topicArn.split(':');
+  const text = withInstalledManual(page.text);
   const state = page.isResolved === true ? 'OK' : 'ALARM';
   const subject = [...`${state}: ${page.subject}`.replace(/\p{C}/gu, ' ')].slice(0, MAX_SUBJECT_LENGTH).join('');
   const alarmJson = JSON.stringify({
@@ -52,12 +54,12 @@ export async function publishPagerMessage(
     AlarmDescription: page.subject,
     AWSAccountId: account,
     NewStateValue: state,
-    NewStateReason: page.text,
+    NewStateReason: text,
     StateChangeTime: new Date().toISOString().replace('Z', '+0000'),
     Region: region,
     OldStateValue: page.isResolved === true ? 'ALARM' : 'OK',
   });
-  const message = { default: page.text, http: alarmJson, https: alarmJson, sms: truncateForSms(subject) };
+  const message = { default: text, http: alarmJson, https: alarmJson, sms: truncateForSms(subject) };
   await new SNSClient(createClientConfig(region, retryPolicy))
     .send(
       new PublishCommand({

@@ -185,6 +185,11 @@ describe('publishPagerMessage', () => {
     expect(texts['http']).toBe(texts['https']);
     expect([texts['default'], texts['sms']]).toEqual([page.text, subject]);
   });
+  test('names the manual where the team has installed it', async () => {
+    const { texts } = await sent({ text: 'Use the scripts: docs/on-call/no-muster.md.' });
+    for (const protocol of ['default', 'https'])
+      expect(texts[protocol]).toContain(': node_modules/muster/docs/on-call/no-muster.md.');
+  });
   test('throws when SNS rejects the pager message', async () => {
     fakeAws({ Publish: clientError('NotFound') });
     await expect(publishPagerMessage({ paging: { topicArn: TOPIC } }, page)).rejects.toThrow('NotFound');
