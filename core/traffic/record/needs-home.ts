@@ -44,6 +44,9 @@ export const needsHomeCheck: ReadinessCheck = {
   },
 };
 
+/** Begins the fix until the mode is `move`, because `stop` fails its own checks before `adopt-record` has run. */
+export const DEFERRED_FIX_PREFIX = 'when you write mode: move, ';
+
 /** Returns one finding for all entrances, because they share the strategy. */
 function reportStuckNames({ app, isAudit, isDiscovered }: CheckContext, stuckNames: ReadonlySet<string>): CheckOutcome {
   const stuck = splitAppByEntrance(app).flatMap(({ traffic }) =>
@@ -62,7 +65,7 @@ function reportStuckNames({ app, isAudit, isDiscovered }: CheckContext, stuckNam
     verdict: isDue ? 'fail' : 'warn',
     id: ID,
     what: `users move by a change of ${names.join(', ')}${rest}, and Route 53 takes changes only in ${app.home}`,
-    fix: isDue || servesBoth(app) ? fix : `when you write mode: move, ${fix}`,
+    fix: (mayMove(app) && !isDiscovered) || servesBoth(app) ? fix : `${DEFERRED_FIX_PREFIX}${fix}`,
     ...(partName !== app.traffic.record && { place: { partName } }),
   };
 }

@@ -43,3 +43,14 @@ test('an audit that may have missed an application says so last, and has a next 
   expect(formatAudit(empty)).toBe('2 reads. Nothing was changed.\nUNKNOWN. No application was found.');
   expect(formatNextStep(empty)).toContain('--tfstate or --config');
 });
+
+test('a fix that waits for the mode move is never the next step', () => {
+  const broken = buildApplicationAudit('blog', 'not-ready');
+  const deferred = broken.findings
+    .slice(0, 1)
+    .map((finding) => ({ ...finding, fix: 'when you write mode: move, use the strategy stop' }));
+  const waiting = { ...buildApplicationAudit('shop', 'not-ready'), findings: deferred };
+
+  expect(formatNextStep(buildAudit('not-ready', [waiting]))).toContain('begin to observe');
+  expect(formatNextStep(buildAudit('not-ready', [broken, waiting]))).toContain('fix the ✗ of blog');
+});

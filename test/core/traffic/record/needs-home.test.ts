@@ -73,7 +73,7 @@ test.each(['observe', 'drill'] as const)('the mode %s only warns, except in an a
     { verdict: 'warn', fix: expect.stringMatching(/^when you write mode: move.*readiness\.leaveOut$/) },
   ]);
   expect(await check({ rest: 'plain' }, { app, isAudit: true, isDiscovered: true })).toMatchObject([
-    { verdict: 'fail', fix: 'use the strategy stop (docs/start/traffic.md)' },
+    { verdict: 'fail', fix: 'when you write mode: move, use the strategy stop (docs/start/traffic.md)' },
   ]);
 });
 
