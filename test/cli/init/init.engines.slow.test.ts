@@ -51,16 +51,22 @@ test.each([
   ['aurora-postgresql', '16.6', true],
 ])('init asks about the global writer endpoint only if the engine has one: %s', async (engine, version, isAsked) => {
   const cli = await openWorld(engine, version);
+  // The tasks' variables would answer the question.
+  cli.deny = ({ action }) => action === 'DescribeTaskDefinition';
   const [input, output] = [new PassThrough(), new PassThrough()];
+  const answers = ['both', 'global'];
   let asked = '';
   output.on('data', (chunk: Buffer) => {
     asked += chunk.toString();
-    if (/[:\]] $/.test(asked)) setImmediate(() => input.write('\n'));
+    const answer = /global writer endpoint/.test(chunk.toString()) ? answers.shift() : '';
+    if (/[:\]] $/.test(asked)) setImmediate(() => input.write(`${answer}\n`));
   });
   const terminal = createInterface({ input, output });
   onTestFinished(() => terminal.close());
-  expect(await initWithTerminal([...FLAGS, '--out', join(cli.folder, 'new.yaml')], terminal)).toBe(0);
+  expect(await initWithTerminal([...FLAGS, '--out', join(cli.folder, 'new.yaml')], terminal)).toBe(1);
   expect(asked.includes('global writer endpoint')).toBe(isAsked);
+  const text = await readFile(join(cli.folder, 'new.yaml'), 'utf8');
+  expect(/writesThrough: global\n.*restartTasks: true/s.test(text)).toBe(isAsked);
 });
 
 test('the audit finds DocumentDB ready, and not ready once its standby is stopped', async () => {

@@ -52,7 +52,6 @@ describe('non-interactive init', () => {
       ana: { name: 'Ana Souza', slack: ['U0ANA', 'U0ANA2'], approver: true },
       jose: { name: 'José Luís', slack: ['U0BO'], approver: true },
     });
-    // Which endpoint an application writes through no API tells: the file has the default.
     expect(config.applications['shop']?.database).toEqual({
       ...cli.config.applications['shop']?.database,
       writesThrough: 'cluster',
@@ -75,6 +74,14 @@ describe('non-interactive init', () => {
 
     await writeFile(join(cli.folder, 'trial.yaml'), 'deployment: [\n');
     expect(await init('observe')).toBeUndefined();
+  });
+
+  test.each([
+    ['shp', "--no-database 'shp': write one of shop"],
+    ['shop', "--no-database 'shop': it seems to use shop"],
+  ])('init refuses --no-database %s', async (name, sentence) => {
+    const said = await cli.muster(['init', ...REGIONS, ...PEOPLE, '--no-database', name, '--out', 'never.yaml']);
+    expect(said).toMatchObject({ status: 2, err: expect.stringContaining(sentence) });
   });
 
   test('discover takes --mode too', async () => {
@@ -241,11 +248,11 @@ describe('interactive init', () => {
   test('init repeats a question after an invalid answer', async () => {
     const out = join(cli.folder, 'asked.yaml');
     const answers = [
-      ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', 'T0MUSTER1', '#incident', 'C0INCIDENT', ''],
+      ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', '#incident', 'C0INCIDENT', ''],
       ...['Ana Souza:U0ANA', '', 'Bo:U0ANA', 'Bo Larsen:https://muster.slack.com/team/U0BO', '', ''],
-      ...['ops', 'ops@example.com', 'wiki', 'https://wiki.example.com/operate', 'both', 'global', 'watch', ''],
+      ...['ops', 'ops@example.com', 'wiki', 'https://wiki.example.com/operate', 'watch', ''],
     ];
-    const { status, asked } = await answered(['--out', out], answers);
+    const { status, asked } = await answered(['--team', 'T0MUSTER1', '--out', out], answers);
     expect(status).toBe(0);
     expect(asked.match(/Mode \(empty/g)).toHaveLength(2);
     expect((await written('asked.yaml')).applications['shop']?.mode).toBe('observe');
@@ -257,28 +264,31 @@ describe('interactive init', () => {
     expect(Object.keys(config.people)).toEqual(['ana', 'bo']);
     expect(config.deployment.alarmEmail).toBe('ops@example.com');
     expect(config.deployment.runbookUrl).toBe('https://wiki.example.com/operate');
-    expect(config.applications['shop']?.database).toMatchObject({ writesThrough: 'global' });
-    expect(config.applications['shop']?.restartTasks).toBe(true);
   });
 
-  test('init asks for no other Slack id if the workspace question is skipped', async () => {
+  test('without --team, init asks for no Slack id', async () => {
     const out = join(cli.folder, 'names.yaml');
     vi.stubEnv('AWS_ACCESS_KEY_ID', 'ana');
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
     const { status, asked } = await answered(
       [...REGIONS, '--out', out],
-      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', '', '', ''],
+      ['Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', '', '', ''],
     ).finally(() => vi.unstubAllEnvs());
     expect(status).toBe(0);
-    expect(asked).not.toMatch(/Slack (channel|app) id/);
+    expect(asked).not.toMatch(/Slack (workspace|channel|app) id/);
     expect((await written('names.yaml')).people['ana']?.aws).toEqual(['arn:aws:iam::111122223333:user/ana']);
   });
 
   test('init reads the workspace and channel ids from one pasted Slack URL', async () => {
     const out = join(cli.folder, 'left.yaml');
-    const left = await answered([...REGIONS, '--out', out], ['https://app.slack.com/client/T0MUSTER1/C0INCIDENT']);
+    const left = await answered(
+      [...REGIONS, '--team', 'https://app.slack.com/client/T0MUSTER1/C0INCIDENT', '--out', out],
+      ['A0MUSTER1'],
+    );
     expect(left.status).toBe(130);
-    expect(left.errors).toMatch(/npx --no-install muster init --home us-east-1 .* --team '?https:\S+C0INCIDENT/);
+    expect(left.errors).toMatch(
+      /npx --no-install muster init --home us-east-1 .* --team '?https:\S+C0INCIDENT.* --app A0MUSTER1/,
+    );
     expect(left.asked).toContain('Slack app id');
     expect(left.asked).not.toContain('Slack channel id');
     await expect(readFile(out)).rejects.toThrow('ENOENT');
