@@ -14,7 +14,10 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/checkout@v6
-        with: { repository: example/our-muster, path: muster } # the repository of muster.yaml
+        with:
+          repository: example/our-muster   # the repository of muster.yaml
+          path: muster
+          token: ${{ secrets.MUSTER_REPOSITORY_TOKEN }}   # may read its contents; the job's own token reads no other private repository
       - uses: aws-actions/configure-aws-credentials@v6
         with:
           role-to-assume: arn:aws:iam::111122223333:role/shop-deploy

@@ -49,7 +49,12 @@ describe('docs/internals/cost-model.md', () => {
     const summary = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
     expect(summary).toContain(`**Idle: ${low} to ${high} USD a month.`);
     for (const what of [MUSTER, STOP]) expect(summary).toContain(`| ${sumOf(rowsUpTo(what).above)} |`);
-    expect(await readFile(`${ROOT}README.md`, 'utf8')).toContain(`${low} to ${high} USD a month`);
+    const readme = await readFile(`${ROOT}README.md`, 'utf8');
+    expect(readme).toContain(`${low} to ${high} USD a month`);
+
+    const withTwoStops = sumOf([MUSTER, STOP, STOP].map((what) => rowsUpTo(what).sum)).split(' to ');
+    for (const text of [summary, readme])
+      expect(text).toContain(withTwoStops.map((end) => Math.round(Number(end))).join(' to '));
   });
 
   test.each([MUSTER, STOP])('the total "%s" equals the sum of the rows above it', (what) => {

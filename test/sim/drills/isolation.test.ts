@@ -112,8 +112,8 @@ test('a drill that the weekly CI workflow runs does not postpone the drill remin
   const type = (person: string, line: string, json = false) =>
     stage.play(() => atTerminal(stage.world, person).type(line, { json, watch: true, answers: { 'Type yes': 'yes' } }));
   const readDrills = async () => JSON.parse((await type('ana', 'status shop', true)).out).applications[0].drills;
-  const workflow = parse(readFileSync(new URL('../../../examples/weekly-rehearsal.yaml', import.meta.url), 'utf8'));
-  const lines = JSON.stringify(workflow.jobs.rehearse.steps).match(/(?<=npx --no-install muster )[^"]+/g) ?? [];
+  const workflow = parse(readFileSync(new URL('../../../examples/weekly-drill.yaml', import.meta.url), 'utf8'));
+  const lines = JSON.stringify(workflow.jobs.drill.steps).match(/(?<=npx --no-install muster )[^"]+/g) ?? [];
   expect(lines).toEqual(['may-deploy shop', 'drill shop weekly']);
   const before = await readDrills();
   for (const line of lines) expect(await type('ci', line)).toMatchObject({ status: 0 });

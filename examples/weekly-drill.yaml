@@ -1,10 +1,10 @@
 # GitHub Actions for the repository of muster.yaml: runs a drill of the real standby every week. It moves no user.
-name: Weekly rehearsal
+name: Weekly drill
 on:
   schedule: [{ cron: '23 9 * * 2' }]       # Tuesdays at 09:23 UTC, when people can fix what it finds
   workflow_dispatch:
 jobs:
-  rehearse:
+  drill:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions: { id-token: write, contents: read }
@@ -18,5 +18,5 @@ jobs:
       - run: npm ci
       - name: Is the application free?
         run: npx --no-install muster may-deploy shop    # every no ends the job here
-      - name: Rehearse
+      - name: Drill
         run: echo yes | npx --no-install muster drill shop weekly   # status 0 if every check passed, else 1
