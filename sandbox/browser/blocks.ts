@@ -39,7 +39,7 @@ function draw(block: Json, reader: Reader, view?: View): Html {
 const plain = (value: unknown): string => asSimulated(wordsOf(value));
 
 const words = (value: unknown, reader: Reader): Html =>
-  isObject(value) && value['type'] === 'mrkdwn' ? mrkdwn(wordsOf(value), reader) : html`${plain(value)}`;
+  isObject(value) && value['type'] === 'mrkdwn' ? mrkdwn(plain(value), reader) : html`${plain(value)}`;
 
 const button = (element: Json): Html =>
   html`<button type="button" data-action="${stringOf(element, 'action_id')}" class="${stringOf(element, 'style')}">${plain(element['text'])}</button>`;
@@ -105,7 +105,7 @@ export function messageHtml(message: Message, reader: Reader): Html {
   const body =
     message.blocks.length > 0
       ? html`${message.blocks.map((block) => draw(block, reader))}`
-      : html`<p>${mrkdwn(message.text, reader)}</p>`;
+      : html`<p>${mrkdwn(message.fromApp ? asSimulated(message.text) : message.text, reader)}</p>`;
   const face = html`<span class="face${message.fromApp && ' app'}" aria-hidden="true">${name.slice(0, 1).toUpperCase()}</span>`;
   const isDirect = spec.channels.find(({ id }) => id === message.channel)?.kind === 'im';
   const only =

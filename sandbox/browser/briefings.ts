@@ -1,8 +1,10 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../rehearsal/scenario.ts';
+import { changeShop } from '../rehearsal/scenarios/aws.ts';
 import { isExample, ownScenarios } from '../rehearsal/scenarios/own.ts';
 import { listPastOutages } from '../rehearsal/scenarios/partial.ts';
 import { PROMOTE_SCENARIOS } from '../rehearsal/scenarios.ts';
+import { withReplaceableReplica } from '../world/databases.ts';
 import { listLowered } from '../world/modes.ts';
 
 /** The facts that people have at the start of a scenario. No briefing says what to do. */
@@ -31,6 +33,13 @@ const BRIEFINGS: Readonly<Record<string, string>> = {
     'us-east-1 is lost. Your team has added steps of its own to the move, and one of them needs a person. Stay with it until users can order again.',
 };
 
+/** A replica's failback leaves no standby. With `replaceStandby`, Muster offers a button that rebuilds it. */
+function withWayOn(scenario: Scenario): Scenario {
+  const { name, config: change } = scenario;
+  if (name !== 'replica' || change === undefined) return scenario;
+  return { ...scenario, config: (example) => changeShop(change(example), withReplaceableReplica) };
+}
+
 /**
  * Returns the scenarios that the browser UI offers: the example's scenarios that have a briefing, or those generated
  * for a team's own configuration. The past outages of AWS follow.
@@ -39,7 +48,9 @@ export function offeredScenarios(config: Config): readonly Scenario[] {
   const [application = '', app] = Object.entries(config.applications)[0] ?? [];
   const scenarios =
     isExample(config) && !listLowered(config).includes('shop')
-      ? Object.keys(BRIEFINGS).flatMap((name) => PROMOTE_SCENARIOS.find((one) => one.name === name) ?? [])
+      ? Object.keys(BRIEFINGS)
+          .flatMap((name) => PROMOTE_SCENARIOS.find((one) => one.name === name) ?? [])
+          .map(withWayOn)
       : ownScenarios(config, application);
   return [...scenarios, ...(app === undefined ? [] : listPastOutages(application, app))];
 }

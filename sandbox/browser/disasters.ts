@@ -1,4 +1,6 @@
+import { isMove } from '../../core/plan/plan.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { replaceStaleStandby } from '../world/new-replica.ts';
 import type { Play } from './play.ts';
 
 /** A fault that a person can switch on and off in the browser. */
@@ -9,7 +11,7 @@ export interface Disaster {
   readonly isOn: boolean;
   /** True if the label says what a press does, so that the button is no toggle. */
   readonly isAction?: true;
-  readonly set: (isOn: boolean) => void;
+  readonly set: (isOn: boolean) => void | Promise<void>;
 }
 
 /** Longer than Aurora usually takes, and than Muster waits before it asks people again. */
@@ -39,7 +41,7 @@ export function disastersOf(play: Play, running: RunningApplication): readonly D
   const byHand = all.map(([id, label, isOn, on, off]) => {
     return { id, label, isOn, set: (wanted: boolean) => breaker.apply(wanted ? on : off) };
   });
-  return [...listReleases(play, running), ...byHand, ...newAddress(running)];
+  return [...listReleases(play, running), ...byHand, ...newAddress(running), ...newReplica(play, running)];
 }
 
 /** Offers a broken release at home, or its rollback. It offers neither while a scenario fails home's requests. */
@@ -63,4 +65,27 @@ function newAddress({ name, config: app, services: { rds }, ...running }: Runnin
   if (host === undefined || running.application.write(standby).served) return [];
   const label = `Give ${name} its new database address`;
   return [{ id: 'address', label, isOn: false, isAction: true, set: () => running.useDatabaseEndpoint(standby, host) }];
+}
+
+/** After a replica's failback, Muster prints commands for the stale standby, unless it may replace that itself. */
+function newReplica(play: Play, running: RunningApplication): readonly Disaster[] {
+  const { world, replacedAfter } = play;
+  const { database, standby } = running.config;
+  if (database.kind !== 'rds-replica' || database.replaceStandby === true) return [];
+
+  const last = play.requests().findLast(({ application, plan }) => application === running.name && isMove(plan));
+  const isBackHome = last?.plan.kind === 'failback' && last.ended?.outcome === 'succeeded';
+  if (!isBackHome || replacedAfter.has(last.id) || running.writerRegion() !== running.config.home) return [];
+
+  const { clock, random, accounts, staleReads } = world;
+  const caller = { name: 'person:visitor', region: undefined };
+  const call = { clock, random, accountId: accounts.of(running.config).id, region: standby, caller };
+  const set = async (): Promise<void> => {
+    if (replacedAfter.has(last.id)) return;
+    replacedAfter.add(last.id);
+    await replaceStaleStandby(world, running, async (action, input) =>
+      staleReads.run(running.services.rds.service, action, input, call),
+    );
+  };
+  return [{ id: 'replica', label: `Replace the stale database in ${standby}`, isOn: false, isAction: true, set }];
 }

@@ -1,5 +1,4 @@
 import type { WorkspaceSpec } from '../../simulator/slack/model.ts';
-import { asSimulated } from '../simulated-words.ts';
 import { emoji } from './emoji.ts';
 import { type Html, html } from './html.ts';
 
@@ -36,7 +35,7 @@ function marked(match: RegExpExecArray, reader: Reader): Html {
   return emoji(named ?? drawn ?? '') ?? words(whole);
 }
 
-const words = (text: string): Html => html`${asSimulated(plain(text))}`;
+const words = (text: string): Html => html`${plain(text)}`;
 
 const plain = (text: string): string => text.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
 
@@ -54,9 +53,21 @@ function mention(inner: string, reader: Reader): Html {
   const group = /^!subteam\^(.+)/.exec(target)?.[1];
   if (group !== undefined) return at(`@${spec.userGroups.find((one) => one.id === group)?.handle ?? label ?? group}`);
   if (target.startsWith('!')) return at(`@${id}`);
-  const link = plain(target);
-  if (!/^https?:\/\//.test(link)) return words(label ?? target);
-  return html`<a href="${link}" target="_blank" rel="noreferrer">${words(label ?? target)}</a>`;
+  return link(plain(target), words(label ?? target));
+}
+
+/** A link into Slack leads to its place on this page. The real Slack and AWS know nothing of the simulated world. */
+function link(address: string, label: Html): Html {
+  const url = URL.parse(address);
+  if (url === null || !['http:', 'https:'].includes(url.protocol)) return label;
+
+  if (/(^|\.)slack\.com$/.test(url.hostname)) {
+    const [, seconds, fraction] = /^\/archives\/\w+\/p(\d+)(\d{6})$/.exec(url.pathname) ?? [];
+    return html`<a href="#log" data-message="${seconds !== undefined && `${seconds}.${fraction}`}">${label}</a>`;
+  }
+  if (url.hostname.endsWith('.console.aws.amazon.com'))
+    return html`<span class="console" title="Outside the sandbox, this opens the AWS console.">${label}</span>`;
+  return html`<a href="${address}" target="_blank" rel="noreferrer">${label}</a>`;
 }
 
 const at = (name: string): Html => html`<span class="at">${name}</span>`;

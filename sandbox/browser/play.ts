@@ -1,4 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import { getPhase } from '../../core/slack/messages/state.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import { type Breaker, createBreaker } from '../ports/breakage.ts';
@@ -42,6 +43,8 @@ export class Play {
   readonly debriefing: Debriefing;
   /** The broken releases and the rollbacks of visitors, oldest first. */
   readonly releases: { readonly application: string; readonly at_ms: number; readonly isBroken: boolean }[] = [];
+  /** The ids of the failbacks after which a visitor has replaced the stale standby. */
+  readonly replacedAfter = new Set<string>();
   readonly #hands: ReturnType<typeof createHands>;
   readonly #users = new Map<string, Users>();
 
@@ -115,16 +118,21 @@ export class Play {
   }
 
   /**
-   * Returns the application to display: the newest operation's, or else the scenario's, or else the first in
-   * muster.yaml.
+   * Returns the application to display: the chosen one, or else that of the newest request, or else the scenario's, or
+   * else the first in muster.yaml. A plan that people have only read is no request.
    */
-  application(): RunningApplication {
+  application(chosen?: string): RunningApplication {
     const { world, scenario } = this;
-    const newest = world.operationIds().at(-1);
-    const name = (newest && world.operation(newest)?.application) ?? scenario?.application;
+    const name = chosen ?? this.requests().at(-1)?.application ?? scenario?.application;
     const found = world.applications.find((one) => one.name === name) ?? world.applications[0];
     if (found === undefined) throw new Error('muster.yaml has no application');
     return found;
+  }
+
+  /** Returns the operations that were requested, oldest first. */
+  requests(): readonly Operation[] {
+    const operations = this.world.operationIds().flatMap((id) => this.world.operation(id) ?? []);
+    return operations.filter(({ request }) => request.requestedAt !== undefined);
   }
 
   users(running: RunningApplication): Users {

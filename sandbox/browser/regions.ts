@@ -26,7 +26,7 @@ export function regionsHtml(world: World, running: RunningApplication, last: Sam
         ${tasks.length > 0 && html`<dt>${capitalize(formatCountNouns(app))}</dt><dd>${isLost ? 'out of reach' : `${tasks.join(', ')} running`}</dd>`}
         <dt>Users</dt><dd>${formatUsers(last?.sent[region] ?? 0, served)}</dd>
       </dl>
-      <button type="button" data-break="${region}" data-on="${isLost ? 'no' : 'yes'}">${isLost ? 'Restore' : 'Lose'} <span>${region}</span></button>
+      <button type="button" data-break="${region}" data-of="${running.name}" data-on="${isLost ? 'no' : 'yes'}">${isLost ? 'Restore' : 'Lose'} <span>${region}</span></button>
     </section>`;
   })}`;
 }
@@ -43,6 +43,9 @@ function database({ config: app, services: { rds } }: RunningApplication, region
   if (db.kind === 'none') return html`none`;
   const cluster = region === app.home ? db.home : db.standby;
   if (writer === region) return html`<b class="writer">writer</b>`;
+  if (!rds.knows(region, cluster)) return html`deleted`;
+  const status = rds.statusOf(region, cluster);
+  if (status === 'deleting' || status === 'creating') return html`${status} ...`;
   // Two that take writes at once: what one of them takes is lost.
   if (rds.acceptsWrites(region, cluster)) return html`<b class="error">takes writes too</b>`;
   const lag_ms = rds.lagOf_ms(region, cluster);

@@ -1,4 +1,6 @@
 import type { Message } from '../../simulator/slack/model.ts';
+import { shownBy } from '../rehearsal/seen.ts';
+import type { World } from '../world/world.ts';
 import { dialogHtml, homeHtml, messageHtml } from './blocks.ts';
 import { type Html, html } from './html.ts';
 import type { MessageUpdate, Update } from './messages.ts';
@@ -56,7 +58,7 @@ export class Screen {
     for (const [id, { text }] of changed) this.#sent.set(id, text);
     const news = [...this.#changed.values()].sort((a, b) => a.ts.localeCompare(b.ts));
     this.#changed.clear();
-    const messages = news.map((message) => drawn(message, reader));
+    const messages = news.map((message) => drawn(message, reader, world));
     if (!this.#isWhole && changed.length === 0 && messages.length === 0) return undefined;
     const update = {
       ...(this.#isWhole ? { isWhole: true as const } : {}),
@@ -76,12 +78,27 @@ export class Screen {
   }
 }
 
-function drawn(message: Message, reader: Reader): MessageUpdate {
+/** Returns whether this is the first reply that the channel shows after its thread's operation has ended. */
+function isClosing({ channel, ts, thread_ts, broadcast }: Message, world: World): boolean {
+  if (!broadcast || thread_ts === undefined) return false;
+
+  const { messages } = world.slack.workspace;
+  const root = messages.find(channel, thread_ts);
+  const id = root && shownBy(root)?.operation;
+  const endedAt = id === undefined ? undefined : world.operation(id)?.ended?.at;
+  if (endedAt === undefined) return false;
+
+  const isAfterEnd = (reply: Message): boolean => Number(reply.ts) * 1000 >= Date.parse(endedAt);
+  return messages.in(channel).find((one) => one.thread_ts === thread_ts && one.broadcast && isAfterEnd(one))?.ts === ts;
+}
+
+function drawn(message: Message, reader: Reader, world: World): MessageUpdate {
   const { ts, thread_ts: thread, deleted, broadcast } = message;
   return {
     ts,
     ...(thread === undefined ? {} : { thread }),
     ...(broadcast ? { isLoud: true } : {}),
+    ...(isClosing(message, world) ? { isClosing: true } : {}),
     ...(deleted ? {} : { html: messageHtml(message, reader).text }),
   };
 }

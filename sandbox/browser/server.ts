@@ -79,7 +79,8 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   let length = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > BODY_BYTES) throw new Refused(413, `a body may have ${BODY_BYTES} bytes`);
+    if (length > BODY_BYTES)
+      throw new Refused(413, `the text is too long, because a request may have ${BODY_BYTES / 1024} KB`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

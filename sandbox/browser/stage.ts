@@ -1,6 +1,7 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import type { StoredFile } from '../../simulator/slack/model.ts';
 import { NoDialogOpen, WaitTimedOut } from '../../simulator/slack/person.ts';
+import { Refused } from '../ports/answer.ts';
 import type { Scenario } from '../rehearsal/scenario.ts';
 import type { Artifacts } from '../world/deployment.ts';
 import { offeredScenarios } from './briefings.ts';
@@ -31,7 +32,7 @@ export interface StageOptions {
 }
 
 /** The query of a window's address. */
-export type Address = Readonly<Partial<Record<'as' | 'scenario' | 'seed', string>>>;
+export type Address = Readonly<Partial<Record<'as' | 'scenario' | 'seed' | 'application', string>>>;
 
 interface Window {
   readonly send: (update: Update) => void;
@@ -67,7 +68,7 @@ export class Stage {
     this.#play = play;
     this.#used_ms = play.world.clock.now_ms();
     // While the first world is being built, a person may have chosen a scenario to read about. That choice stays.
-    const address = nth === 1 ? {} : { scenario: scenario?.name ?? '', seed };
+    const address = nth === 1 ? {} : { scenario: scenario?.name ?? '', seed, application: '' };
     for (const window of this.#windows) this.#seat(window, { ...window.address, ...address });
     play
       .begin(isWatched)
@@ -91,7 +92,7 @@ export class Stage {
     return () => this.#leave(window);
   }
 
-  /** Handles a window's request. An unknown person or fault is ignored, because the window still shows an earlier world. */
+  /** Handles a window's request. Throws Refused if it names what only an earlier world had, or if there is no world yet. */
   act(act: Act): void {
     const play = this.#play;
     if (act.do === 'play') {
@@ -103,15 +104,16 @@ export class Stage {
       });
       return;
     }
-    if (play === undefined) return;
+    if (play === undefined) throw new Refused(409, 'the world is still being prepared');
     this.#used_ms = play.world.clock.now_ms();
     if (act.do === 'speed') play.drive.setSpeed(act.speed);
     else if (act.do === 'break') {
-      const disaster = disastersOf(play, play.application()).find(({ id }) => id === act.what);
-      play.drive.act(() => disaster?.set(act.isOn));
+      const disaster = disastersOf(play, play.application(act.application)).find(({ id }) => id === act.what);
+      if (disaster === undefined) throw new Refused(409, 'that has changed in the meantime');
+      play.drive.act(() => disaster.set(act.isOn)).catch((error: unknown) => this.#tell(undefined, wordsOf(error)));
     } else {
       const account = play.people.find(({ id }) => id === act.as)?.account;
-      if (account === undefined) return;
+      if (account === undefined) throw new Refused(409, `there is no person “${act.as}” here`);
       this.#tell(account, '');
       play.act(account, act).catch((error: unknown) => this.#tell(account, wordsOf(error)));
     }
@@ -142,11 +144,20 @@ export class Stage {
     const seed = /^\d{1,9}$/.test(address.seed ?? play.seed) ? (address.seed ?? play.seed) : play.seed;
     if (address.seed !== undefined && seed !== address.seed)
       wrong.push(`The seed is a whole number, not “${address.seed}”.`);
+    const names = play.world.applications.map((one) => one.name);
+    const application = names.find((one) => one === address.application);
+    if (application === undefined && (address.application ?? '') !== '')
+      wrong.push(`There is no application “${address.application}”, only ${names.join(', ')}.`);
     window.screen?.close();
     window.screen = new Screen(play, person ?? first);
     window.screen.notice = wrong.join(' ');
-    window.picked = { scenario, seed };
-    window.address = { as: (person ?? first).id, scenario: scenario?.name ?? '', seed };
+    window.picked = { scenario, seed, application };
+    window.address = {
+      as: (person ?? first).id,
+      scenario: scenario?.name ?? '',
+      seed,
+      ...(application && { application }),
+    };
     window.send({ address: `?${new URLSearchParams(window.address)}` });
   }
 

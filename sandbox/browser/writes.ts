@@ -1,3 +1,4 @@
+import type { StepState } from '../../core/engine/folds/steps.ts';
 import { formatDuration, getStepTitle } from '../../core/engine/format/text.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { type Html, html } from './html.ts';
@@ -49,14 +50,26 @@ export function writesHtml({ application, samples, operation, marks, zone }: Wri
       })}
       ${steps.map((step, row) => {
         const start = percent(Date.parse(step.startedAt));
-        const end = percent(step.endedAt === undefined ? to_ms : Date.parse(step.endedAt));
-        const took_s = (Date.parse(step.endedAt ?? '') - Date.parse(step.startedAt)) / 1_000;
-        const label = `${getStepTitle(step.step, operation)}${step.endedAt === undefined ? ' ...' : `, ${formatDuration(took_s)}`}`;
+        const endedAt = step.endedAt ?? findStop(step, operation);
+        const end = percent(endedAt === undefined ? to_ms : Date.parse(endedAt));
+        const label = `${getStepTitle(step.step, operation)}${formatTook(step, endedAt)}`;
         const y = AREA + 24 + row * ROW;
         const color = ['failed', 'paused'].includes(step.outcome ?? step.status) ? 'var(--bad)' : 'var(--blue)';
         return html`<text y="${y + 11}">${label}</text><rect fill="var(--line)" y="${y + 17}" width="100%" height="1"/><rect fill="${color}" x="${Math.min(99.5, start)}%" y="${y + 15}" width="${Math.max(0.5, end - start)}%" height="5" rx="2"/>`;
       })}
     </svg>`;
+}
+
+/** Returns when the operation left a step unfinished. Undefined while the step may still go on. */
+function findStop({ startedAt }: StepState, operation: Operation | undefined): string | undefined {
+  const abortedAt = operation?.abort?.at;
+  return abortedAt !== undefined && abortedAt >= startedAt ? abortedAt : operation?.ended?.at;
+}
+
+function formatTook(step: StepState, endedAt: string | undefined): string {
+  if (endedAt === undefined) return ' ...';
+  const took = formatDuration((Date.parse(endedAt) - Date.parse(step.startedAt)) / 1_000);
+  return step.endedAt === undefined ? `, stopped after ${took}` : `, ${took}`;
 }
 
 function summaryOf(samples: readonly Sample[], zone: string): string {

@@ -12,32 +12,60 @@ export function followNextMessage(): void {
   isAwaited = true;
 }
 
-/** Renders the channel's messages in the order of their timestamps. Replies appear below the first message of their thread. */
-export function showMessages(log: Element, messages: readonly MessageUpdate[], isWhole: boolean): void {
-  const newestAt_px = (): number => (newest ?? log).getBoundingClientRect().top - log.getBoundingClientRect().top;
+const measureTop_px = (log: Element, message: Element | undefined): number =>
+  (message ?? log).getBoundingClientRect().top - log.getBoundingClientRect().top;
+
+/**
+ * Renders the channel's messages in the order of their timestamps. Replies appear below the first message of their
+ * thread. Returns the new message that the reader has waited for, if there is one.
+ */
+export function showMessages(log: Element, messages: readonly MessageUpdate[], isWhole: boolean): Element | undefined {
   const isAtEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 60;
-  const isFollowing = isAtEnd || Math.abs(newestAt_px() - left_px) < 2;
-  const before = newest;
+  const isFollowing = isAtEnd || Math.abs(measureTop_px(log, newest) - left_px) < 2;
   if (isWhole) {
     const kept = new Set(messages.map(({ ts }) => ts));
     for (const shown of log.querySelectorAll('[data-ts]'))
       if (!kept.has(shown.getAttribute('data-ts') ?? '')) shown.remove();
   }
+
+  let answer: Element | undefined;
   for (const message of messages) {
-    const { thread, isLoud } = message;
-    if (thread !== undefined) put(threadOf(log, thread), `reply-${message.ts}`, message);
-    if (thread === undefined || isLoud === true) newest = put(log, `message-${message.ts}`, message) ?? newest;
+    const { ts, thread, isLoud, isClosing } = message;
+    if (thread !== undefined) put(threadOf(log, thread), `reply-${ts}`, message);
+    const added = thread === undefined || isLoud === true ? put(log, `message-${ts}`, message) : undefined;
+    if (added === undefined) continue;
+
+    // The reply that closes an operation only notifies people. They want to read the result.
+    newest = (isClosing && document.getElementById(`message-${thread}`)) || added;
+    if (isAwaited || (isClosing && !isWhole) || answer !== undefined) answer = newest;
   }
-  const isAnswered = isAwaited && newest !== before;
-  if (isAnswered) {
+
+  if (answer !== undefined) {
     isAwaited = false;
-    // On a phone, the page itself may be scrolled past the top of the channel.
+    // On a phone, the page itself may be scrolled away from the channel.
     log.scrollIntoView({ block: 'nearest' });
   }
-  if (!isFollowing && !isAnswered) return;
-  // The newest message is read from its beginning, however long it is.
-  log.scrollTop += newestAt_px();
-  left_px = newestAt_px();
+  if (isFollowing || answer !== undefined) showNewest(log);
+  return answer;
+}
+
+/** The newest message is read from its beginning, however long it is. */
+export function showNewest(log: Element): void {
+  log.scrollTop += measureTop_px(log, newest);
+  left_px = measureTop_px(log, newest);
+}
+
+/** Scrolls to a message and marks it. Returns false if the reader cannot see such a message. */
+export function showLinkedMessage(log: Element, ts: string): boolean {
+  const message = document.getElementById(`message-${ts}`) ?? document.getElementById(`reply-${ts}`);
+  if (message === null) return false;
+
+  message.closest('details')?.setAttribute('open', '');
+  log.querySelector('.linked')?.classList.remove('linked');
+  message.classList.add('linked');
+  log.scrollIntoView({ block: 'nearest' });
+  log.scrollTop += measureTop_px(log, message);
+  return true;
 }
 
 /** Returns the message if it is new, and no later one is shown. */

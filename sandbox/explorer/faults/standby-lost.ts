@@ -1,5 +1,5 @@
-import type { DBInstanceMessage } from '@aws-sdk/client-rds';
 import { WayHomeByHand } from '../../rehearsal/force-home.ts';
+import { replaceStaleStandby } from '../../world/new-replica.ts';
 import { MINUTE_MS, type Stage, type Trouble } from '../stage.ts';
 import { readTruth } from '../truth/truth.ts';
 
@@ -41,28 +41,12 @@ export const STANDBY_LOST_ANY_TIME: Trouble = {
   },
 };
 
-/** People replace the standby's stale instance by a new read replica of home's. */
 export const NEW_REPLICA: Trouble = {
   begin: async (stage) => {
-    const { clock, accounts } = stage.world;
-    const {
-      config,
-      services: { rds },
-    } = stage.app;
-    const { database, home, standby } = config;
-    if (database.kind !== 'rds-replica') throw new Error('it has no read replica');
     if (stage.findOpenOperation()) throw new Error('an operation is open');
-    const call = (action: string, input: object): Promise<unknown> =>
-      stage.callByHand(standby, rds.service, action, { DBInstanceIdentifier: database.standby, ...input });
-    const [stale] = ((await call('DescribeDBInstances', {})) as DBInstanceMessage).DBInstances ?? [];
-    await call('ModifyDBInstance', { DeletionProtection: false, ApplyImmediately: true });
-    await clock.sleep(MINUTE_MS);
-    await call('DeleteDBInstance', { SkipFinalSnapshot: true });
-    while (rds.knows(standby, database.standby)) await clock.sleep(10_000);
-    await call('CreateDBInstanceReadReplica', {
-      SourceDBInstanceIdentifier: `arn:aws:rds:${home}:${accounts.of(config).id}:db:${database.home}`,
-      DBSubnetGroupName: stale?.DBSubnetGroup?.DBSubnetGroupName,
-      KmsKeyId: stale?.KmsKeyId,
-    });
+    const { config, services } = stage.app;
+    await replaceStaleStandby(stage.world, stage.app, (action, input) =>
+      stage.callByHand(config.standby, services.rds.service, action, input),
+    );
   },
 };

@@ -14,7 +14,10 @@ test.each([
   ['*bold `<b>`* and 2*3*4', '<b>bold <code>&#60;b&#62;</code></b> and 2*3*4'],
   ['<https://a.example/?x=1&amp;y="|a>', '<a href="https://a.example/?x=1&#38;y=&#34;"'],
   ['<javascript:alert(1)|a>', 'a'],
-  ['REAL <@U0ANA>', 'SIMULATED <span class="at me">@Ana Reyes</span>'],
+  ['<@U0ANA>', '<span class="at me">@Ana Reyes</span>'],
+  ['<https://slack.com/archives/C0DR/p1795143600000100|it>', '<a href="#log" data-message="1795143600.000100">it</a>'],
+  ['<https://slack.com/app_redirect?team=T0&amp;channel=C0DR|it>', '<a href="#log" data-message="">it</a>'],
+  ['<https://us-west-2.console.aws.amazon.com/rds/home|shop>', 'this opens the AWS console.">shop</span>'],
   ['<!date^1795143600^{date_short_pretty} {time}|then>', '>today 3:00 AM</time>'],
   [':warning: x', 'aria-label="warning"'],
 ])('the browser view renders the Slack text %j as HTML', (text, html) => {
@@ -34,7 +37,7 @@ test('the browser view renders every message and modal of a promote and a drill'
         const html = view && dialogHtml(view, reader, '');
         const { text } = html ?? (change.kind === 'message' ? messageHtml(change.message, reader) : { text: '' });
         shown += 1;
-        if (text.includes(UNKNOWN) || /[ >]:[a-z_]+:/.test(text)) unknown.push(text);
+        if (text.includes(UNKNOWN) || /[ >]:[a-z_]+:|REAL/.test(text)) unknown.push(text);
       });
     await rehearse({ scenario, seed: '1', ...loaded, onStart });
   }

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { installedBrowser, openBrowser, openSandbox, say, submit } from '../../../scripts/drive-browser.ts';
+import { expectInView } from './in-view.ts';
 
 const executable = installedBrowser();
 
@@ -49,6 +50,9 @@ test.runIf(executable !== undefined)(
 
     await press('60x');
     await log.getByRole('heading', { name: /^DONE/ }).waitFor({ timeout: 300_000 });
+    await log.locator('> article', { hasText: 'Until the failback' }).nth(1).waitFor();
+    await expectInView(log.getByRole('heading', { name: /^DONE/ }));
+    await expectInView(log.getByText('Downtime:').first());
     await page.getByRole('img', { name: "Users' writes: 20 of 20 users are served" }).waitFor();
     expect(await hasSidewaysScroll()).toBe(false);
   },

@@ -114,7 +114,9 @@ describe.runIf(executable !== undefined)(
       await headed(ana, /^(RUNNING|DONE)/);
       await log(ana).getByText('<b>all well?</b>').waitFor();
       const report = await log(ana).locator('a[href^="/files/"]').first().getAttribute('href');
-      expect(await (await ana.request.get(`${sandbox.url}${report}`)).text()).toContain('SIMULATED promote of shop');
+      const reportText = await (await ana.request.get(`${sandbox.url}${report}`)).text();
+      expect(reportText).toContain('SIMULATED promote of shop');
+      expect(reportText).not.toContain('REAL');
       const debriefing = ana.getByRole('region', { name: 'Debriefing' });
       await debriefing.getByText(/^Muster \d+ s$/).waitFor();
       expect(await debriefing.innerText()).toMatch(/\d+ min( \d+ s)?\nof downtime.*\d+ ms\nof writes lost/s);

@@ -48,7 +48,7 @@ test.each<[string, Asked, number]>([
   ['JSON of another kind', { ...post, body: '{"do":"speed","speed":1000}' }, 400],
   ['a whole block', { ...post, body: '{"do":"press","as":"bo","action":"approve","nth":0,"value":"x"}' }, 400],
   ['a body of 65 KB', { ...post, body: `"${'x'.repeat(65 * 1024)}"` }, 413],
-  ['an unknown person', { ...post, body: '{"do":"close","as":"zoe"}' }, 202],
+  ['an action before there is a world', { ...post, body: '{"do":"close","as":"zoe"}' }, 409],
 ])('the server returns the expected HTTP status for %s', async (_, asked, status) => {
   expect(await ask(asked)).toBe(status);
   expect(failed).toEqual([]);
