@@ -42,7 +42,7 @@ describe('non-interactive init', () => {
     const said = await cli.muster(['init', ...REGIONS, ...SLACK, ...PEOPLE, '--out', 'muster.yaml']);
     expect(said).toMatchObject({ status: 0 });
     expect(said.out).toContain('npx --no-install muster setup fills them in');
-    expect(said.out).toContain('No one is paged yet');
+    expect(said.out).toContain('No one is paged until');
     expect(said.out).toContain('Muster sends no test write yet');
     expect(said.out).toMatch(/Confirm the \d+ guesses marked CHECK/);
     const config = await written('muster.yaml');

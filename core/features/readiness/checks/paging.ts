@@ -60,7 +60,7 @@ export function listTopicProblems(
   return problems;
 }
 
-/** Only warns, because a failure would call a sound standby "NOT ready" in a rescue. blind-spots.ts reads the warnings. */
+/** Only warns, because a failure would call a sound standby "NOT ready" in a rescue. `listBlindSpots` reads the warnings. */
 export const pagingCheck: ReadinessCheck = {
   id: 'paging',
   title: 'The subscribers and keys of the paging topic and, in the mode `move`, of home’s topic `muster-heartbeat`',
