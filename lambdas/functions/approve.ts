@@ -40,6 +40,7 @@ import {
   type VerifiedRequest,
   verifyRequest,
 } from '../slack/context.ts';
+import { isViewShown } from '../slack/slack.ts';
 import type { SlackPayload } from '../slack/slack-payloads.ts';
 
 /**
@@ -179,7 +180,7 @@ async function respondWithRefusal(
       : toFieldError(field, refusal);
   }
   const view = renderRefusalModal(refusal);
-  if (viewId !== undefined && (await context.slack.updateView(viewId, view)).ok) return null;
+  if (viewId !== undefined && isViewShown(await context.slack.updateView(viewId, view))) return null;
   const { responseUrl } = payload;
   const text = escapeProse(formatRefusal(refusal));
   const respondResult = responseUrl === undefined ? { ok: false } : await context.slack.respond(responseUrl, text);

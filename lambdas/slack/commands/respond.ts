@@ -5,6 +5,7 @@ import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
 import { logError } from '../../base/log.ts';
 import type { RequestContext } from '../context.ts';
+import { isViewShown } from '../slack.ts';
 import type { CommandRequest } from './handler.ts';
 
 /** Answers only the person who asked. `text` is mrkdwn, so typed words must be escaped in it. */
@@ -42,9 +43,6 @@ export async function postToChannelOrWarn({ config, slack }: RequestContext, mes
 /** Shows a refusal in the dialog that the receiver opened, or else only to the person who asked. */
 export async function showRefusal(context: RequestContext, request: CommandRequest, refusal: Refusal): Promise<void> {
   const { viewId } = request;
-  if (viewId !== undefined) {
-    const updateResult = await context.slack.updateView(viewId, renderRefusalModal(refusal));
-    if (updateResult.ok) return;
-  }
+  if (viewId !== undefined && isViewShown(await context.slack.updateView(viewId, renderRefusalModal(refusal)))) return;
   await respondPrivately(context, request, escapeProse(formatRefusal(refusal)));
 }

@@ -59,14 +59,16 @@ export async function showPlan(
   if (viewId === undefined) return refuseCommand(notOpenedRefusal);
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
 
-  const tryShowDraft = async (): Promise<boolean> => {
+  const tryShowDraft = async (): Promise<'shown' | 'closed' | 'failed'> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
-    if (operation === undefined || !isDraftOf(operation, requester)) return false;
+    if (operation === undefined || !isDraftOf(operation, requester)) return 'failed';
     const [now, isTerminal] = [new Date().toISOString(), context.terminal !== undefined];
-    return (await slack.updateView(viewId, renderDraftModal(operation, config, now, reason, locks, isTerminal))).ok;
+    const result = await slack.updateView(viewId, renderDraftModal(operation, config, now, reason, locks, isTerminal));
+    return result.ok ? (result.value ?? 'shown') : 'failed';
   };
-  if (!(await tryShowDraft()))
-    return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
+  const outcome = await tryShowDraft();
+  if (outcome === 'failed') return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
+  if (outcome === 'closed') return;
 
   // Update the dialog only if the plan changes, because the requester may be reading or typing.
   const refusal = await planResult.value.recheck(tryShowDraft);

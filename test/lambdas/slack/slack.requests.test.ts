@@ -218,6 +218,17 @@ describe('the Slack client', () => {
     expect(update).toMatchObject({ ok: false, failure: { kind: 'rejected', code: 'message_not_found' } });
   });
 
+  test.each([
+    ['not_found', { ok: true, value: 'closed' }],
+    ...['hash_conflict', 'view_too_large', 'duplicate_external_id', 'invalid_arguments', 'internal_error'].map(
+      (error) => [error, { ok: false }] as const,
+    ),
+  ] as const)('of the errors of views.update, only a closed dialog is no failure: %s', async (error, expected) => {
+    const world = new NotifyWorld(requestedPromote());
+    vi.stubGlobal('fetch', async () => Response.json({ ok: false, error }));
+    expect(await world.during(world.slack.updateView('V1', {} as never))).toMatchObject(expected);
+  });
+
   test('the Slack client times out within ten seconds, including one retry', async () => {
     const world = new NotifyWorld(requestedPromote());
     const start_ms = world.clock.now_ms();
