@@ -21,6 +21,8 @@ import { listNextActions, type NextAction } from '../../slack/messages/next-acti
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
 import { isWaitingForWave } from '../../steps/preflight/wave-wait.ts';
 import { listFailedPages } from '../../steps/verify/failed-pages.ts';
+import { listMoves } from './own-moves.ts';
+import type { GroupView } from './view.ts';
 
 /** Returns the members that people are asked to approve now. */
 export const listMembersAwaitingApproval = (
@@ -52,8 +54,14 @@ export const listMembersPausedForWave = (members: readonly Operation[], config: 
     );
   });
 
-/** Returns `succeeded` if all members succeeded, otherwise the first other outcome. Undefined while any member runs. */
-export function findGroupOutcome(members: readonly Operation[]): OperationOutcome | undefined {
+/**
+ * Returns `succeeded` if all members succeeded, otherwise the first other outcome. Undefined while any member runs. The
+ * group does not wait for an own move, but counts it once it has ended.
+ */
+export const findGroupOutcome = (view: GroupView): OperationOutcome | undefined =>
+  findOutcome(listMoves(view)) ?? findOutcome(view.members);
+
+function findOutcome(members: readonly Operation[]): OperationOutcome | undefined {
   const outcomes = members.map(({ ended, request }) => ended?.outcome ?? (request.requestedAt ? undefined : 'refused'));
   return outcomes.includes(undefined)
     ? undefined
@@ -95,9 +103,15 @@ export function formatMemberState(member: Operation, config: Config, now: string
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 
+/** Returns the state of one of `listMoves`. An own move gets no detail while it runs, because only its end redraws the group. */
+export function formatMoveState(move: Operation, { ownMoves = [], config, now }: GroupView): string {
+  if (!ownMoves.includes(move)) return formatMemberState(move, config, now);
+  return `${move.ended === undefined ? 'Under way' : formatMemberState(move, config, now)} in its own request`;
+}
+
 /** Returns a line for each state, with its count and its first applications. */
-export const formatMemberStateLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
-  [...groupBy(members, (member) => formatMemberState(member, config, now))].map(([state, membersInState]) => {
+export const formatMemberStateLines = (view: GroupView): readonly string[] =>
+  [...groupBy(listMoves(view), (move) => formatMoveState(move, view))].map(([state, membersInState]) => {
     const names = membersInState.map(({ application }) => application);
     return `• *${state}: ${membersInState.length}* (${formatList(names, 3)})`;
   });

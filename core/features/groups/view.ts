@@ -7,6 +7,8 @@ import type { Operation } from '../../engine/operation.ts';
 export interface GroupView {
   readonly group: GroupRequest;
   readonly members: readonly Operation[];
+  /** The separate requests that move applications of the group in its place. */
+  readonly ownMoves?: readonly Operation[];
   readonly config: Config;
   readonly now: string;
 }

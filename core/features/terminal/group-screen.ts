@@ -10,9 +10,11 @@ import { getPhase } from '../../slack/messages/state.ts';
 import { findReadyAt, isBeingPrepared } from '../../steps/preflight/wave-wait.ts';
 import { getGroupStatus, listRestOfGroupLines } from '../groups/group-message.ts';
 import { isQuestionIncomplete } from '../groups/notification.ts';
+import { listLeftOutNames, listMoves } from '../groups/own-moves.ts';
 import {
   findGroupOutcome,
   formatMemberState,
+  formatMoveState,
   hasMemberMoved,
   listMembersAwaitingApproval,
   listMembersPausedForWave,
@@ -29,7 +31,7 @@ export function buildGroupScreen(view: GroupView): WatchScreen {
   const kindTitle = members[0] === undefined ? 'Move' : getOperationKindTitle(members[0].plan);
   const verdict = { label: status.headline, text: `${kindTitle} of ${formatGroupSubject(group)}.` };
   const soloWarnings = [...new Set(members.flatMap((member) => formatSoloOrArmedWarning(member, config)))];
-  if (findGroupOutcome(members) !== undefined) {
+  if (findGroupOutcome(view) !== undefined) {
     const end = describeGroupEnd(view, verdict, status.lines.slice(0, 1));
     return { events: [], notices: soloWarnings, steps: [], progress: '', decisions: [], end };
   }
@@ -96,13 +98,13 @@ function describeGroupDecision(
 
 /** Lists each task once, with the applications that it concerns. */
 function describeGroupEnd(view: GroupView, verdict: Verdict, result: readonly string[]): ScreenEnd {
-  const { group, members, config, now } = view;
-  const ends = members.map((member) => ({
+  const { config, now } = view;
+  const ends = listMoves(view).map((member) => ({
     name: member.application,
-    state: formatMemberState(member, config, now),
+    state: formatMoveState(member, view),
     end: member.ended && describeEnd(withPendingPlan(member), member.ended, config, now),
   }));
-  const leftOutNames = group.leftOut.flatMap(({ application, isInStandby }) => (isInStandby ? [] : [application]));
+  const leftOutNames = listLeftOutNames(view);
   const details = [
     ...ends.map(({ name, state, end }) => [`• *${name}:* ${state}.`, ...(end?.result ?? [])].join(' ')),
     ...(leftOutNames.length === 0 ? [] : [`• *Left out:* ${leftOutNames.join(', ')}.`]),
@@ -115,7 +117,7 @@ function describeGroupEnd(view: GroupView, verdict: Verdict, result: readonly st
     .toSorted((a, b) => a.position - b.position);
   const toDos = [...groupBy(tasks, ({ text }) => text)].map(([text, sameTasks]) => {
     const names = sameTasks.map(({ name }) => name);
-    return names.length === members.length ? text : `${names.join(', ')}: ${text}`;
+    return names.length === ends.length ? text : `${names.join(', ')}: ${text}`;
   });
   return { details, verdict, result, toDos: [...toDos, ...listRestOfGroupLines(view, verdict.label === 'DONE')] };
 }

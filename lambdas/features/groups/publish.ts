@@ -12,6 +12,7 @@ import {
   isQuestionIncomplete,
   QUESTION_BATCH_WINDOW_S,
 } from '../../../core/features/groups/notification.ts';
+import { listMoves } from '../../../core/features/groups/own-moves.ts';
 import { buildRefusedVotesNotice } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBackEvent, formatStopByPeopleNote } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
@@ -28,6 +29,7 @@ import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
 import type { MessageRef, SlackResult } from '../../slack/slack.ts';
 import { runAllToEnd } from './concurrency.ts';
+import { loadOwnMoves } from './own-moves.ts';
 import { askInThread, type GroupQuestion, updateGroupQuestions } from './questions.ts';
 
 /** One click writes a vote for each member, usually within this time. Waiting lets one reply cover all of them. */
@@ -44,7 +46,8 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const [firstSnapshot] = snapshots;
   if (firstSnapshot === undefined) return;
   const members = snapshots.map(({ operation }) => operation);
-  const view = { group, members, config, now: new Date(deps.getNow_ms()).toISOString() };
+  const ownMoves = await loadOwnMoves(ledger, group, members);
+  const view = { group, members, ownMoves, config, now: new Date(deps.getNow_ms()).toISOString() };
 
   const previousRoot = findGroupMessage(firstSnapshot.viewEvents);
   if (isQuestionIncomplete(members, previousRoot !== undefined, deps.getNow_ms())) return;
@@ -103,7 +106,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const plans = members.map((member) => toMemberPlan(member, config));
   await notifyOnce(['list'], (dedupeKey) => replyInThread(formatMemberLines(group, plans), dedupeKey));
   await notifyOnce(status.notificationKeys.includes('end') ? ['ends'] : [], (dedupeKey) =>
-    replyInThread(formatMemberSummaryLines(members, config, view.now), dedupeKey),
+    replyInThread(formatMemberSummaryLines(listMoves(view), config, view.now), dedupeKey),
   );
 
   // A newly posted message has already notified people. After an edit, they need a separate reply.

@@ -12,6 +12,7 @@ import {
 import { listLeftByPlan } from '../../../core/engine/left-behind.ts';
 import { formatGroupText } from '../../../core/features/groups/group-message.ts';
 import * as lines from '../../../core/features/groups/lines.ts';
+import { listMoves } from '../../../core/features/groups/own-moves.ts';
 import { findGroupOutcome } from '../../../core/features/groups/state.ts';
 import type { GroupView } from '../../../core/features/groups/view.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
@@ -27,6 +28,7 @@ import { readReadinessNotice } from '../../operations/draft.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 import { previewPromote } from '../status/plan.ts';
 import { observeStaggered } from './concurrency.ts';
+import { loadOwnMoves } from './own-moves.ts';
 import { keepSharedDatabasesTogether } from './shared-databases.ts';
 
 /**
@@ -48,7 +50,11 @@ export async function loadGroupView(
   const group = (running.length > 0 ? running : groupOperations)
     .map(({ request }) => request.group)
     .find((request) => name !== nameOrId || !isWaveRequest(request));
-  return group && { group, members: await loadGroupOperations(ledger, group), config, now: new Date().toISOString() };
+  if (group === undefined) return undefined;
+
+  const members = await loadGroupOperations(ledger, group);
+  const ownMoves = await loadOwnMoves(ledger, group, members);
+  return { group, members, ownMoves, config, now: new Date().toISOString() };
 }
 
 /** Refuses a name or an id that selects no request. If a wave of the group is failing back, the refusal gives its id. */
@@ -136,7 +142,7 @@ export const queryGroupProgress: Query<'watch'> = async function* (context, { op
     return;
   }
   const { group, members, config, now } = view;
-  const outcome = findGroupOutcome(members) ?? null;
+  const outcome = findGroupOutcome(view) ?? null;
   const needsPeople = members.some((member) => isAwaitingDecision(getPhase(member, config, now)));
   const phase = outcome !== null ? 'ended' : needsPeople ? 'asking' : 'running';
   const groupText = formatGroupText(view);
@@ -150,7 +156,7 @@ export const queryGroupProgress: Query<'watch'> = async function* (context, { op
       needsPeople,
       outcome,
     },
-    lines: outcome === null ? [] : lines.formatMemberSummaryLines(members, config, now),
+    lines: outcome === null ? [] : lines.formatMemberSummaryLines(listMoves(view), config, now),
     upTo: '0/0',
   };
   yield { data, appendix: buildGroupScreen(view), text: [escapeEntities(groupText), ...data.lines].join('\n') };

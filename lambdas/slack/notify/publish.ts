@@ -33,13 +33,19 @@ const MAX_RATE_LIMIT_WAIT_S = 10;
 /**
  * Updates an operation's Slack message from the ledger, then reads the ledger again. If an invocation for another
  * stream shard overwrote a newer state with an older one, the next pass corrects that. Throws if Slack does not accept
- * the update, so that the event source mapping retries.
+ * the update, so that the event source mapping retries. `giveWay` runs between two passes.
  */
-export async function publishOperation(deps: PublishDependencies, update: OperationUpdate): Promise<void> {
+export async function publishOperation(
+  deps: PublishDependencies,
+  update: OperationUpdate,
+  giveWay?: () => Promise<void>,
+): Promise<void> {
   const { id } = update;
-  setLogOperation(id);
   if (isUpdatePublished(deps.publishedCache, update)) return;
   for (let pass = 1; pass <= MAX_PUBLISH_PASSES; pass += 1) {
+    if (pass > 1) await giveWay?.();
+    setLogOperation(id);
+
     // Skip the check in the first pass, because the stream record already shows that there are new events.
     const hasNewEvents = pass === 1 && update.newestCursor !== undefined;
     if (!hasNewEvents && isSnapshotPublished(deps, id, await loadSnapshot(deps, id))) return;
@@ -49,6 +55,7 @@ export async function publishOperation(deps: PublishDependencies, update: Operat
     if (snapshot === undefined || (update.newestCursor !== undefined && isApprovalRequestImminent(snapshot))) return;
     try {
       await publishSnapshot(deps, snapshot);
+      if (update.isUrgent) return;
     } catch (error) {
       const wait_s = getRetryAfter_s(error);
       if (wait_s === undefined || wait_s > MAX_RATE_LIMIT_WAIT_S || pass === MAX_PUBLISH_PASSES) throw error;

@@ -16,6 +16,8 @@ export interface OperationUpdate {
    * is absent, the ledger is always read.
    */
   readonly newestCursor?: ThreadCursor;
+  /** Stop after one successful update, because other questions may be waiting. */
+  readonly isUrgent?: true;
   /** Only the operation's findings changed, and they are in another stream. */
   readonly haveOnlyFindingsChanged?: true;
 }
