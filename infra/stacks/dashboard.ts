@@ -56,6 +56,10 @@ export function addDashboard(
       title: 'Last day',
       width: 12,
       metrics: [
+        createMusterMetric(deployment, 'ApplicationsNotReady', day).with({
+          label: 'most applications that were not ready',
+          statistic: 'Maximum',
+        }),
         createMusterMetric(deployment, 'SelfTestPassed', day).with({ label: 'self-tests passed' }),
         createMusterMetric(deployment, 'OperationStuck', day).with({
           label: 'minutes in which people were waited for too long',

@@ -6,6 +6,7 @@ import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { createLedger } from '../engine/ledger.ts';
+import { emitNotReadyMetric } from '../features/readiness/not-ready-metric.ts';
 import { assignRemindersToActivePeople } from '../features/reminders/people.ts';
 import { loadRehearsalHistory, type RehearsalHistory } from '../features/reminders/rehearsal-history.ts';
 import { type ReminderDependencies, reserveReminder, sendReminders } from '../features/reminders/send.ts';
@@ -17,12 +18,15 @@ import { connectSlack } from '../slack/connect.ts';
  */
 export async function handler(): Promise<void> {
   setUserAgentTag('reminders');
+  const env = readEnvironment();
+  const ledger = createLedger(env);
+  // Here and not in the run of readiness, which an operation postpones.
+  await emitNotReadyMetric({ config, environment: env, ledger });
+
   const now_ms = Date.now();
   const { day: today, time } = toLocalTime(now_ms, config.drills.timeZone);
   if (isInQuietHours(config.drills.quietHours, time)) return;
 
-  const env = readEnvironment();
-  const ledger = createLedger(env);
   const names = Object.keys(config.applications);
   const { values: ownHistories, failures } = await settleAll(
     names.map((name) => loadRehearsalHistory({ config, ledger }, name, today)),
