@@ -1,15 +1,18 @@
 import { groupBy } from '../../base/group-by.ts';
 import { formatCount } from '../../base/units.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
 import { getDowntimeRange } from '../../engine/format/figures.ts';
-import { formatSlackDateTime, getOperationKindTitle } from '../../engine/format/text.ts';
+import { formatSlackDateTime, getOperationKindTitle, withFullStop } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
+import { formatRounds, type RoundDecision } from '../report/rounds.ts';
 
 interface ReportedMember {
   readonly application: string;
   /** The operation to report on. Undefined if the application has none. */
   readonly operation: Operation | undefined;
+  readonly approvals: readonly RoundDecision[];
 }
 
 /** Returns the answer to `/dr report GROUP`: the outcomes, the longest downtime, and a line for each member. Pure. */
@@ -19,8 +22,9 @@ export function formatGroupReport(group: string, members: readonly ReportedMembe
   return [
     `*Report of the group ${group}:* of ${formatCount(members.length, 'application')}, ${countTexts.join(', ')}.`,
     ...formatLongestDowntime(operations.filter(hasMeasurements)),
+    ...formatApprovalLines(members),
     ...members.map(formatMemberLine),
-    `\`/dr report ${operations[0]?.id ?? '<application>'}\` has the people, the targets and the full report of one.`,
+    `\`/dr report ${operations[0]?.id ?? '<application>'}\` has the targets and the full report of one.`,
   ].join('\n');
 }
 
@@ -48,6 +52,20 @@ function formatLongestDowntime(moves: readonly Operation[]): readonly string[] {
   if (longest === undefined) return [];
   const label = measuredMoves.length === moves.length ? 'Longest downtime' : 'Longest measured downtime';
   return [`*${label}:* ${formatMeasuredDowntime(longest)} (${longest.application}).`];
+}
+
+/** Returns one line for the members that the same people have decided on. It names them, unless they are all. */
+function formatApprovalLines(members: readonly ReportedMember[]): readonly string[] {
+  const membersByText = groupBy(members, ({ approvals }) =>
+    formatRounds(approvals)
+      .map((text) => quoteText(text))
+      .join('; '),
+  );
+  return [...membersByText].flatMap(([text, alike]) => {
+    const names =
+      alike.length === members.length ? '' : ` of ${alike.map(({ application }) => application).join(', ')}`;
+    return text === '' ? [] : `*Approvals${names}:* ${withFullStop(text)}`;
+  });
 }
 
 function formatMemberLine({ application, operation }: ReportedMember): string {

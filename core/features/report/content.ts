@@ -3,13 +3,23 @@ import type { OperationOutcome } from '../../engine/ledger/ledger.ts';
 import type { RunMode } from '../../plan/live-drill.ts';
 import type { Finding } from '../findings/fold.ts';
 import type { PastRunMetrics, ReportCriterion } from './criteria.ts';
-import type { Participant, ReportedVote, RoundDecision } from './people.ts';
+import type { Participant, ReportedVote } from './people.ts';
+import type { RoundDecision } from './rounds.ts';
 import type { TimelineSpan } from './timeline.ts';
 
 /** A step that people take by hand: plain sentences, and the lines that they paste into a shell. */
 export interface Instruction {
   readonly text: string;
   readonly commands: readonly string[];
+}
+
+/** The report's files in the Slack thread, once they have another hash than the report. */
+export interface OutdatedFiles {
+  readonly postedAt: string;
+  /** Null for files that 0.12.0 or an earlier release posted. */
+  readonly hash: string | null;
+  /** What the ledger has recorded about the operation since, in words. */
+  readonly changes: readonly string[];
 }
 
 /** The data that a report needs in addition to its own operation. */
@@ -84,4 +94,5 @@ export interface OperationReport {
   readonly ledger: { readonly events: number; readonly votes: number; readonly head: string };
   /** The hash of the data behind the report, and not of its wording. For older operations, see released/report.ts. */
   readonly contentHash: string;
+  readonly outdatedFiles?: OutdatedFiles;
 }

@@ -3,16 +3,6 @@ import { formatNamesById } from '../../base/people.ts';
 import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 
-/** A round of approval. `decision` is null if the round is undecided, or if approval was no longer needed. */
-export interface RoundDecision {
-  readonly round: number;
-  readonly askedAt: string;
-  readonly planHash: string;
-  readonly decision: 'approved' | 'declined' | 'expired' | null;
-  readonly by: readonly string[];
-  readonly at: string | null;
-}
-
 /** A vote as the report lists it. The report includes refused votes. */
 export interface ReportedVote {
   readonly at: string;
@@ -28,16 +18,6 @@ export interface Participant {
   readonly name: string;
   readonly roles: readonly string[];
 }
-
-export const listRoundDecisions = ({ rounds }: Operation, config: Config): readonly RoundDecision[] =>
-  rounds.map(({ round, askedAt, planHash, decision }) => ({
-    round,
-    askedAt,
-    planHash,
-    decision: decision === undefined || decision.outcome === 'not-needed' ? null : decision.outcome,
-    by: (decision?.by ?? []).map((id) => formatNamesById(config, [id])),
-    at: decision?.at ?? null,
-  }));
 
 const formatVoter = (personId: string | null, slackUser: string, config: Config): string =>
   personId === null ? `Slack account ${slackUser}` : formatNamesById(config, [personId]);

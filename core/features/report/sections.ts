@@ -5,6 +5,7 @@ import { isMove } from '../../plan/plan.ts';
 import type { Instruction, OperationReport } from './content.ts';
 import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
 import { LOST_ROWS_TITLE } from './lost-rows.ts';
+import { formatOutdatedFiles } from './posted-files.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
@@ -47,6 +48,7 @@ const buildListSection = (id: string, title: string, items: readonly string[], e
 });
 
 export function buildReportSections(report: OperationReport): readonly ReportSection[] {
+  const { outdatedFiles } = report;
   return [
     ...buildOverviewSections(qualifyReleasedFigures(report)),
     ...buildApprovalSections(report),
@@ -57,6 +59,7 @@ export function buildReportSections(report: OperationReport): readonly ReportSec
       ['Ledger', `${formatCount(report.ledger.events, 'event')} and ${formatCount(report.ledger.votes, 'vote')}`],
       ['MAC of its newest event', report.ledger.head || 'not known'],
       ['Content hash (SHA-256)', report.contentHash],
+      ...(outdatedFiles === undefined ? [] : [['Earlier hash', formatOutdatedFiles(outdatedFiles)] as const]),
     ]),
   ];
 }
@@ -138,9 +141,10 @@ const buildApprovalSections = ({ participants, decisions, votes }: OperationRepo
   buildTableSection(
     'approvals',
     'Approvals',
-    ['Round', 'Asked', 'Decision', 'By', 'At', 'Plan'],
-    decisions.map(({ round, askedAt, decision, by, at, planHash }) => [
+    ['Round', 'Subject', 'Asked', 'Decision', 'By', 'At', 'Plan'],
+    decisions.map(({ round, subject = 'not known', askedAt, decision, by, at, planHash }) => [
       String(round),
+      subject,
       formatUtc(askedAt),
       decision ?? 'no decision',
       by.join(', ') || 'no one',

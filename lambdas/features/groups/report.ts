@@ -2,6 +2,7 @@ import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
 import { findDowntimeRange, formatGroupReport } from '../../../core/features/groups/report-message.ts';
+import { listRounds } from '../../../core/features/report/rounds.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import type { Query } from '../../slack/commands/query.ts';
@@ -32,17 +33,22 @@ export const queryGroupReport: Query<'report'> = async function* ({ config, ledg
   const ownWave = isWaveRequest({ id: nameOrId }) ? operations[0]?.request.group?.members[0]?.wave : undefined;
   const members = entries
     .filter(({ wave }) => wave === (ownWave ?? wave))
-    .map(({ application, wave }) => ({
-      application,
-      wave,
-      operation: operations.find((member) => member.application === application),
-    }));
-  const applications = members.map(({ application, wave, operation: member }) => ({
+    .map(({ application, wave }) => {
+      const member = operations.find((other) => other.application === application);
+      return {
+        application,
+        wave,
+        operation: member,
+        approvals: member === undefined ? [] : listRounds(member, config),
+      };
+    });
+  const applications = members.map(({ application, wave, operation: member, approvals }) => ({
     application,
     wave,
     operation: member?.id ?? null,
     kind: member?.plan.kind ?? null,
     outcome: member?.ended?.outcome ?? null,
+    approvals,
     endedAt: member?.ended?.at ?? null,
     minDowntime_s: findDowntimeRange(member)?.least_s ?? null,
     maxDowntime_s: findDowntimeRange(member)?.most_s ?? null,

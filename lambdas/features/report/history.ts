@@ -62,15 +62,21 @@ async function loadApplicationHistory(
 
 /** Returns the newest operations of all applications. For older ones, the caller names an application. */
 async function loadFleetHistory({ config, ledger }: QueryContext): Promise<HistoryData> {
-  const startsByApplication = await Promise.all(
-    Object.keys(config.applications).map((name) => readOperationStarts(ledger, name)),
-  );
+  const applications = Object.keys(config.applications);
+  const startsByApplication = await Promise.all(applications.map((name) => readOperationStarts(ledger, name)));
   const total = startsByApplication.reduce((sum, records) => sum + (records.at(-1)?.event.seq ?? 0), 0);
   const startRecords = startsByApplication
     .flat()
     .toSorted((a, b) => compareByTime(b.event, a.event))
     .slice(0, HISTORY_PAGE_SIZE);
-  return { application: null, page: 1, pages: 1, total, ...(await loadPastOperations(ledger, config, startRecords)) };
+  return {
+    application: null,
+    applications,
+    page: 1,
+    pages: 1,
+    total,
+    ...(await loadPastOperations(ledger, config, startRecords)),
+  };
 }
 
 async function loadPastOperations(

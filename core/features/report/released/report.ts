@@ -21,7 +21,8 @@ import { getPlannedAt } from '../../../slack/messages/state.ts';
 import { getAwayFromHomeSince } from '../../../steps/report/failback-summary.ts';
 import { getTrafficMove } from '../../../traffic/kinds.ts';
 import type { OperationReport, ReportContext } from '../content.ts';
-import { listParticipants, listReportedVotes, listRoundDecisions } from '../people.ts';
+import { listParticipants, listReportedVotes } from '../people.ts';
+import { listRounds } from '../rounds.ts';
 import { stripMrkdwn } from '../strip-mrkdwn.ts';
 import type { TimelineSpan } from '../timeline.ts';
 import { formatAct, formatResourceInRegion, formatResourceValue } from './acts.ts';
@@ -58,7 +59,14 @@ export function buildReleasedReport(
         : stripMrkdwn(formatLoss(plan, operation.facts, getPlannedAt(operation))),
     },
     participants: listParticipants(operation, history.votes, config),
-    decisions: listRoundDecisions(operation, config),
+    decisions: listRounds(operation, config).map(({ round, askedAt, planHash, decision, by, at }) => ({
+      round,
+      askedAt,
+      planHash,
+      decision,
+      by,
+      at,
+    })),
     votes: listReportedVotes(history.votes, config),
     timeline: buildTimeline(operation),
     result: ended === undefined ? null : buildResult(operation, ended),
