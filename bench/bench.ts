@@ -14,7 +14,7 @@ import { formatPage, measurePage } from './page.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
 const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]
-       npm run -s bench -- scale [fleet] [audit] [list] [aged] [debug] [--json]
+       npm run -s bench -- scale [fleet] [audit] [list] [aged] [debug] [year] [--json]
        npm run -s bench -- lambda [CASE ...] [--json]
 A case is [promote:|readiness:]APPLICATIONSxENTRANCES[@MAX_MEMORY_MB], such as 36x6 or promote:2x1@512.`;
 const ROUNDS = 45;

@@ -7,6 +7,7 @@ import { requireWithinTemplateLimits } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
 import { formatDebugRuns, measureDebug } from './aged/debug.ts';
 import { formatAged, measureAged } from './aged/measure.ts';
+import { formatYear, measureYear } from './aged/year.ts';
 import { type AuditLoad, measureAudit, UNRELATED_RECORDS } from './audit.ts';
 import { buildFleet } from './fleet.ts';
 import { type FleetRun, type FunctionLoad, runFleet } from './fleet-run.ts';
@@ -26,6 +27,7 @@ const PARTS: Readonly<Record<string, () => Promise<readonly [figures: unknown, t
   list: () => measureEach(measureList).then((rows) => [rows, formatLists(rows)]),
   aged: () => measureAged(20, 3 * 365).then((row) => [row, formatAged(row)]),
   debug: () => measureDebug(20, 3 * 365).then((runs) => [runs, formatDebugRuns(runs)]),
+  year: () => measureYear(20).then((run) => [run, formatYear(run)]),
 };
 
 /** Runs the named parts, or else all. Returns undefined if a name is unknown. */

@@ -78,8 +78,9 @@ export async function renderCommandsPage(page: string): Promise<string> {
   const sections = {
     'In Slack and in a terminal': renderTable(['command', 'what it does', 'who', 'takes a group'], rows),
     'Their options in a terminal': [
-      'Only `report` takes `--html`, `--markdown` and `--force`. Every command above takes the other options.',
+      '`--html` and `--force` belong to `report` and `history`, `--markdown` to `report`, and `--since` to `history`. Every command above takes the other options.',
       await renderHelp(() => remoteCommand('report', ['--help'])),
+      await renderHelp(() => remoteCommand('history', ['--help'])),
     ].join('\n\n'),
     'Only in a terminal': await renderLocalCommands(),
   };

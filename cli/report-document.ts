@@ -5,14 +5,13 @@ import { renderReportMarkdown } from '../core/features/report/markdown.ts';
 import { requireWritableOutput } from './files.ts';
 import { UsageError } from './usage.ts';
 
-const DOCUMENT_OPTIONS_HELP = `  --html FILE      write the report as a web page that needs nothing else: open it in a browser
+export const REPORT_OPTIONS_HELP = `  --html FILE      write the report as a web page that needs nothing else: open it in a browser
   --markdown       print it as Markdown
   --force          overwrite FILE
 `;
 
-export const getReportOptionsHelp = (command: string): string => (command === 'report' ? DOCUMENT_OPTIONS_HELP : '');
-
-interface DocumentOptions {
+export interface DocumentOptions {
+  readonly since?: string | undefined;
   readonly html?: string | undefined;
   readonly markdown?: boolean | undefined;
   readonly force?: boolean | undefined;
@@ -32,6 +31,7 @@ export async function chooseReportDocument(
   values: DocumentOptions,
 ): Promise<ReportDocument | undefined> {
   const { html, markdown = false, force = false, json = false } = values;
+  if (values.since !== undefined) throw new UsageError('--since is an option of `muster history`');
   if (command !== 'report' && (html !== undefined || markdown || force)) {
     throw new UsageError('--html, --markdown and --force are options of `muster report`');
   }
@@ -50,13 +50,13 @@ export async function chooseReportDocument(
 const SUPPORTED_REPORT_VERSION: OperationReport['version'] = 1;
 
 /** Checks the report's format version, because the deployed Muster may be a different release than this command line. */
-function requireReport(data: object | undefined): OperationReport {
+export function requireReport(data: object | undefined): OperationReport {
   if (data !== undefined && 'version' in data && data.version === SUPPORTED_REPORT_VERSION)
     return data as OperationReport;
   if (data !== undefined && 'group' in data)
     throw new RemoteCommandError('a group has no document of its own: name one of its applications', 'refused');
-  throw new RemoteCommandError(
-    'this version cannot read the report of the deployed Muster: install the same one',
-    'refused',
-  );
+  throw createVersionError();
 }
+
+export const createVersionError = (): RemoteCommandError =>
+  new RemoteCommandError('this version cannot read the report of the deployed Muster: install the same one', 'refused');

@@ -7,18 +7,25 @@ import { buildReportSections, MODE_LABELS, type ReportSection, wasNeeded } from 
 import { REPORT_CSS } from './style.ts';
 import { renderTrendCharts } from './trend.ts';
 
-export function renderReportHtml(content: OperationReport): string {
-  const report = qualifyReleasedFigures(content);
+export function renderReportHtml(report: OperationReport): string {
   const { id, nature, title } = report;
-  const sections = buildReportSections(content);
   const body = html`<body class="${nature.replace(' ', '-')}">
 <header><p class="mark">${MODE_LABELS[nature]}</p><h1>${title}</h1></header>
 <main>
-${renderCriteriaCards(report)}
-${sections.map((section) => renderSection(section, renderChart(section, report)))}
+${renderReportContent(report)}
 </main>
 </body>`;
   return renderDocument(`${MODE_LABELS[nature]}: ${id}`, REPORT_CSS, body);
+}
+
+/** Renders the cards and the sections. `idPrefix` keeps the sections' ids unique on a page with several reports. */
+export function renderReportContent(content: OperationReport, idPrefix = ''): Markup {
+  const report = qualifyReleasedFigures(content);
+  const sections = buildReportSections(content).map((section) =>
+    renderSection(section, renderChart(section, report), idPrefix),
+  );
+  return html`${renderCriteriaCards(report)}
+${sections}`;
 }
 
 /** Renders the summary cards at the top of the report: each objective with its target and its result. */
@@ -35,8 +42,8 @@ function renderChart({ id }: ReportSection, { timeline, past }: OperationReport)
   return id === 'past' ? renderTrendCharts(past) : EMPTY_MARKUP;
 }
 
-const renderSection = ({ id, title, content }: ReportSection, chart: Markup): Markup =>
-  html`<section id="${id}"><h2>${title}</h2>
+const renderSection = ({ id, title, content }: ReportSection, chart: Markup, idPrefix: string): Markup =>
+  html`<section id="${idPrefix}${id}"><h2>${title}</h2>
 ${chart}${renderContent(content)}</section>
 `;
 
@@ -54,22 +61,25 @@ function renderContent(content: ReportSection['content']): Markup {
 }
 
 const getCellClass = (cell: string): string =>
-  CSS_CLASS_BY_CELL_TEXT[cell] ?? (/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.test(cell) ? 'time' : '');
+  CSS_CLASS_BY_CELL_TEXT.get(cell) ?? (/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.test(cell) ? 'time' : '');
 
-const CSS_CLASS_BY_CELL_TEXT: Readonly<Record<string, string>> = {
-  met: 'good',
-  pass: 'good',
-  done: 'good',
-  approved: 'good',
-  missed: 'bad',
-  fail: 'bad',
-  failed: 'bad',
-  declined: 'bad',
-  differs: 'warn',
-  open: 'warn',
-  warn: 'warn',
-  unconfirmed: 'warn',
-  skipped: 'warn',
-  'not measured': 'warn',
-  'not proven': 'warn',
-};
+/** A map, because a cell may have a person's text, such as `constructor`. */
+const CSS_CLASS_BY_CELL_TEXT: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    met: 'good',
+    pass: 'good',
+    done: 'good',
+    approved: 'good',
+    missed: 'bad',
+    fail: 'bad',
+    failed: 'bad',
+    declined: 'bad',
+    differs: 'warn',
+    open: 'warn',
+    warn: 'warn',
+    unconfirmed: 'warn',
+    skipped: 'warn',
+    'not measured': 'warn',
+    'not proven': 'warn',
+  }),
+);

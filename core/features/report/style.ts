@@ -23,8 +23,8 @@ h2 { margin: 0 0 .5rem; font-size: 1.15rem; }
 dl { margin: 0; }
 dl div { display: grid; grid-template-columns: minmax(8rem, 14rem) 1fr; gap: 0 1rem; padding: .3rem 0; border-top: 1px solid var(--line); }
 dt { color: var(--faint); } dd { margin: 0; }
-ul, #lost-rows ol { margin: 0; padding-left: 1.25rem; }
-#lost-rows pre { padding: .75rem; background: var(--card); font-size: .8rem; white-space: pre-wrap; user-select: all; }
+ul, [id$=lost-rows] ol { margin: 0; padding-left: 1.25rem; }
+[id$=lost-rows] pre { padding: .75rem; background: var(--card); font-size: .8rem; white-space: pre-wrap; user-select: all; }
 table { width: 100%; border-collapse: collapse; font-size: .9rem; }
 th, td { padding: .35rem .75rem .35rem 0; border-top: 1px solid var(--line); text-align: left; vertical-align: top; overflow-wrap: break-word; }
 th { color: var(--faint); font-weight: 600; }
@@ -51,6 +51,6 @@ figure { margin: 0; } figcaption { font-weight: 600; } .legend { margin: 0 0 1re
   :root { --back: #fff; --text: #000; --faint: #444; --line: #bbb; --card: #f2f2f2; --done: #2f6fb5; --good: #1b7346; --warn: #8a5800; --bad: #b3261e; --wait: #8b95a7; }
   body { font-size: 9.5pt; } header { print-color-adjust: exact; -webkit-print-color-adjust: exact; }
   svg, .cards { print-color-adjust: exact; -webkit-print-color-adjust: exact; }
-  section, tr, figure, svg { break-inside: avoid; } h2 { break-after: avoid; } #timeline, #votes, #lost-rows { break-inside: auto; }
+  section, tr, figure, svg { break-inside: avoid; } h2 { break-after: avoid; } [id$=timeline], [id$=votes], [id$=lost-rows] { break-inside: auto; }
 }
 `;

@@ -1,0 +1,94 @@
+import { groupBy } from '../../core/base/group-by.ts';
+import { formatCount } from '../../core/base/units.ts';
+import { NOTHING_STARTED_CLAUSE } from '../../core/engine/drill-growth.ts';
+import { capitalize, formatUtc, withFullStop } from '../../core/engine/format/text.ts';
+import type { OperationReport } from '../../core/features/report/content.ts';
+import { renderDocument, renderTable } from '../../core/features/report/document.ts';
+import { renderReportContent } from '../../core/features/report/html.ts';
+import { EMPTY_MARKUP, html, type Markup } from '../../core/features/report/markup.ts';
+import { formatOutdatedFiles } from '../../core/features/report/posted-files.ts';
+import { formatRounds } from '../../core/features/report/rounds.ts';
+import { REPORT_CSS } from '../../core/features/report/style.ts';
+import type { ApplicationPeriod, PeriodEntry } from './read-period.ts';
+
+/** A closed report is not printed, so a year takes about one sheet for each application. */
+const PERIOD_CSS = `
+body { --head: #1c2430; } header p { margin: 0; }
+header, main { padding-inline: max(1rem, 50vw - 40rem); }
+.unread { padding: .75rem 1rem; background: var(--card); border-left: .3rem solid var(--bad); }
+.period table { table-layout: fixed; } .period p { margin: 0; } .period a { color: inherit; }
+.period td small { display: block; color: var(--faint); } .period code { font-size: .85em; word-break: break-all; }
+.period th:nth-child(1) { width: 11%; } .period th:nth-child(4), .period th:nth-child(5) { width: 11%; }
+details { margin-top: .4rem; } summary { cursor: pointer; color: var(--faint); font-size: .875rem; }
+details[open] { padding-bottom: 2rem; } details[open] summary { margin-bottom: 1rem; color: var(--text); font-weight: 600; }
+@page { size: landscape; margin: 12mm; }
+@media print { .period table { font-size: 7.5pt; } .period td { padding-block: .15rem; } .period { margin-top: 1rem; break-inside: auto; }
+  .period > p { break-after: avoid; } details:not([open]) { display: none; } details[open] { break-before: page; } }
+`;
+
+const COLUMNS = ['Requested', 'Operation', 'People', 'Downtime', 'Writes lost', 'Content hash (SHA-256)'];
+
+/** Returns one self-contained page: for each application a table of its operations, and then their reports. */
+export function renderPeriodPage(periods: readonly ApplicationPeriod[], since: string, until: string): string {
+  const scope = periods.length === 1 ? periods[0]?.application : formatCount(periods.length, 'application');
+  const title = `Drills and moves of ${scope}`;
+  const count = formatCount(periods.flatMap(({ entries }) => entries).length, 'operation');
+  const body = html`<body>
+<header><h1>${title}</h1><p>${count}, requested from ${formatUtc(since)} to ${formatUtc(until)}</p></header>
+<main>
+${renderUnread(periods)}
+${periods.map(renderApplication)}
+<section><p class="legend">This page omits applications that were removed from muster.yaml. To check a hash, compare it with the answer to <code>npx --no-install muster report OPERATION</code>. A full report is printed only while it is open.</p></section>
+</main>
+</body>`;
+  return renderDocument(title, REPORT_CSS + PERIOD_CSS, body);
+}
+
+/** Returns a line for each cause, with all that it kept from being read. */
+export const listUnreadLines = (periods: readonly ApplicationPeriod[]): readonly string[] =>
+  [
+    ...groupBy(
+      periods.flatMap(({ unread }) => unread),
+      ({ why }) => why,
+    ),
+  ].map(([why, alike]) => `Not read: ${alike.map(({ what }) => what).join(', ')}. ${withFullStop(capitalize(why))}`);
+
+function renderUnread(periods: readonly ApplicationPeriod[]): Markup {
+  const items = listUnreadLines(periods).map((line) => html`<li>${line}</li>`);
+  return items.length === 0
+    ? EMPTY_MARKUP
+    : html`<div class="unread"><h2>This page is incomplete</h2><ul>${items}</ul></div>`;
+}
+
+function renderApplication({ application, entries, unread }: ApplicationPeriod): Markup {
+  const entriesByResult = groupBy(entries, ({ operation }) => `${operation.title} ${operation.outcome ?? 'under way'}`);
+  const countsText = [...entriesByResult].map(([result, { length }]) => `${result}: ${length}.`).join(' ');
+  const summary =
+    unread.length === 0 ? countsText || 'No operation in this period.' : `Incomplete, see above. ${countsText}`;
+  return html`<section class="period"><h2>${application}</h2><p>${summary}</p>
+${entries.length === 0 ? EMPTY_MARKUP : renderTable(COLUMNS, entries.map(renderRow))}</section>
+${entries.flatMap(({ report }) => (report === undefined ? [] : renderFullReport(report)))}`;
+}
+
+function renderRow({ operation, report }: PeriodEntry): readonly (string | Markup)[] {
+  const { id, title, outcome, why, hasStartedNothing, requester, reason, approvals, nature, says } = operation;
+  const outcomeClass = outcome === 'succeeded' ? 'good' : 'warn';
+  const whyText = outcome === 'succeeded' || !why ? '' : `: ${why}`;
+  const people = [`requested by ${requester}`, ...formatRounds(approvals, { withTimes: true })];
+  const noFigure = nature === 'rehearsal' ? 'no users moved' : 'not measured';
+  return [
+    formatUtc(operation.requestedAt),
+    html`<div>${title} <b class="${outcomeClass}">${outcome ?? 'under way'}</b>${hasStartedNothing ? NOTHING_STARTED_CLAUSE : whyText}<small>${report === undefined ? id : html`<a href="#${id}-summary">${id}</a>`}</small></div>`,
+    html`<div>${capitalize(people.join('; '))}<small>${reason}</small></div>`,
+    says?.downtime ?? noFigure,
+    says?.loss ?? noFigure,
+    report === undefined ? html`<b class="bad">not read</b>` : renderHash(report),
+  ];
+}
+
+const renderHash = ({ contentHash, outdatedFiles }: OperationReport): Markup =>
+  html`<div><code>${contentHash}</code><small>${outdatedFiles === undefined ? '' : formatOutdatedFiles(outdatedFiles, (hash) => hash.slice(0, 12))}</small></div>`;
+
+const renderFullReport = (report: OperationReport): Markup =>
+  html`<details><summary>Full report of ${report.id}</summary>${renderReportContent(report, `${report.id}-`)}</details>
+`;
