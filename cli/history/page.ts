@@ -1,7 +1,7 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { formatCount } from '../../core/base/units.ts';
 import { NOTHING_STARTED_CLAUSE } from '../../core/engine/drill-growth.ts';
-import { capitalize, formatUtc, withFullStop } from '../../core/engine/format/text.ts';
+import { capitalize, formatUtc, shortenToSentences, withFullStop } from '../../core/engine/format/text.ts';
 import type { OperationReport } from '../../core/features/report/content.ts';
 import { renderDocument, renderTable } from '../../core/features/report/document.ts';
 import { renderReportContent } from '../../core/features/report/html.ts';
@@ -11,14 +11,14 @@ import { formatRounds } from '../../core/features/report/rounds.ts';
 import { REPORT_CSS } from '../../core/features/report/style.ts';
 import type { ApplicationPeriod, PeriodEntry } from './read-period.ts';
 
-/** A closed report is not printed, so a year takes about one sheet for each application. */
+/** A closed report is not printed, so that a year of one application takes a few sheets. */
 const PERIOD_CSS = `
 body { --head: #1c2430; } header p { margin: 0; }
 header, main { padding-inline: max(1rem, 50vw - 40rem); }
-.unread { padding: .75rem 1rem; background: var(--card); border-left: .3rem solid var(--bad); }
+.unread { margin-bottom: 1rem; padding: .75rem 1rem; background: var(--card); border-left: .3rem solid var(--bad); }
 .period table { table-layout: fixed; } .period p { margin: 0; } .period a { color: inherit; }
 .period td small { display: block; color: var(--faint); } .period code { font-size: .85em; word-break: break-all; }
-.period th:nth-child(1) { width: 11%; } .period th:nth-child(4), .period th:nth-child(5) { width: 11%; }
+.period th { width: 11%; } .period th:nth-child(2) { width: 27%; } .period th:nth-child(3n) { width: 20%; }
 details { margin-top: .4rem; } summary { cursor: pointer; color: var(--faint); font-size: .875rem; }
 details[open] { padding-bottom: 2rem; } details[open] summary { margin-bottom: 1rem; color: var(--text); font-weight: 600; }
 @page { size: landscape; margin: 12mm; }
@@ -37,6 +37,7 @@ export function renderPeriodPage(periods: readonly ApplicationPeriod[], since: s
 <header><h1>${title}</h1><p>${count}, requested from ${formatUtc(since)} to ${formatUtc(until)}</p></header>
 <main>
 ${renderUnread(periods)}
+${periods.length === 1 ? EMPTY_MARKUP : renderOverview(periods)}
 ${periods.map(renderApplication)}
 <section><p class="legend">This page omits applications that were removed from muster.yaml. To check a hash, compare it with the answer to <code>npx --no-install muster report OPERATION</code>. A full report is printed only while it is open.</p></section>
 </main>
@@ -60,12 +61,22 @@ function renderUnread(periods: readonly ApplicationPeriod[]): Markup {
     : html`<div class="unread"><h2>This page is incomplete</h2><ul>${items}</ul></div>`;
 }
 
-function renderApplication({ application, entries, unread }: ApplicationPeriod): Markup {
-  const entriesByResult = groupBy(entries, ({ operation }) => `${operation.title} ${operation.outcome ?? 'under way'}`);
-  const countsText = [...entriesByResult].map(([result, { length }]) => `${result}: ${length}.`).join(' ');
-  const summary =
-    unread.length === 0 ? countsText || 'No operation in this period.' : `Incomplete, see above. ${countsText}`;
-  return html`<section class="period"><h2>${application}</h2><p>${summary}</p>
+/** Counts the operations by their kind and outcome. */
+function formatCounts({ entries, unread }: ApplicationPeriod): string {
+  const entriesByResult = groupBy(
+    entries,
+    ({ operation }) => `${operation.title}: ${operation.outcome ?? 'under way'}`,
+  );
+  const countsText = [...entriesByResult].map(([result, { length }]) => `${length} × ${result}.`).join(' ');
+  return unread.length === 0 ? countsText || 'No operation in this period.' : `Not all was read. ${countsText}`;
+}
+
+const renderOverview = (periods: readonly ApplicationPeriod[]): Markup =>
+  html`<dl>${periods.map((period) => html`<div><dt>${period.application}</dt><dd>${formatCounts(period)}</dd></div>`)}</dl>`;
+
+function renderApplication(period: ApplicationPeriod): Markup {
+  const { application, entries } = period;
+  return html`<section class="period"><h2>${application}</h2><p>${formatCounts(period)}</p>
 ${entries.length === 0 ? EMPTY_MARKUP : renderTable(COLUMNS, entries.map(renderRow))}</section>
 ${entries.flatMap(({ report }) => (report === undefined ? [] : renderFullReport(report)))}`;
 }
@@ -73,7 +84,7 @@ ${entries.flatMap(({ report }) => (report === undefined ? [] : renderFullReport(
 function renderRow({ operation, report }: PeriodEntry): readonly (string | Markup)[] {
   const { id, title, outcome, why, hasStartedNothing, requester, reason, approvals, nature, says } = operation;
   const outcomeClass = outcome === 'succeeded' ? 'good' : 'warn';
-  const whyText = outcome === 'succeeded' || !why ? '' : `: ${why}`;
+  const whyText = outcome === 'succeeded' || !why ? '' : `: ${shortenToSentences(why, 100)}`;
   const people = [`requested by ${requester}`, ...formatRounds(approvals, { withTimes: true })];
   const noFigure = nature === 'rehearsal' ? 'no users moved' : 'not measured';
   return [

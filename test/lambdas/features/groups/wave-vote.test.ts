@@ -75,6 +75,12 @@ describe('the group’s name', () => {
     expect(await listReported({ operation: WAVE_ID })).toEqual(['shop', 'blog']);
   });
 
+  test('report lists the members’ rounds of approval', async () => {
+    const { context } = splitStages();
+    for await (const { text } of queryGroupReport(context, { name: 'report', operation: WAVE_ID }))
+      expect(text).toContain('\n*Approvals of shop, blog:* start approved; move not decided.\n');
+  });
+
   test('an abort with the name stops the members at both stages', async () => {
     const wave = splitStages();
     expect(await vote(wave, 'U0CHEN', 'abort', { operation: 'all' })).toMatchObject({ ok: true });
