@@ -9,14 +9,11 @@ import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
 
-async function findHeartbeatAlarm(prefix: string, home: string): Promise<MetricAlarm | undefined> {
+export async function findHeartbeatAlarm(prefix: string, home: string): Promise<MetricAlarm | undefined> {
   const command = new DescribeAlarmsCommand({ AlarmNames: [getHeartbeatName(prefix)] });
   const { MetricAlarms = [] } = await new CloudWatchClient(createCliClientConfig(home)).send(command);
   return MetricAlarms[0];
 }
-
-export const hasHeartbeatAlarm = async (prefix: string, home: string): Promise<boolean> =>
-  (await findHeartbeatAlarm(prefix, home)) !== undefined;
 
 /** Returns whether the alarm's topic has a confirmed subscriber. SNS sends nothing to an unconfirmed `alarmEmail`. */
 async function hasSubscriber({ AlarmActions = [] }: MetricAlarm, home: string): Promise<boolean> {

@@ -19,6 +19,7 @@ interface Deployment {
   readonly checks: number;
 }
 
+const BOOTSTRAP: Deployment = { stack: 'CDKToolkit', checks: 0 };
 const CHECKED_MUSTER: Deployment = { stack: 'muster', checks: 1 };
 
 /** Follows the README and docs/start/try.md from a trial to `mode: move`. Then home is lost, and two people promote. */
@@ -26,8 +27,10 @@ export async function setUpAndPromote(world: World): Promise<void> {
   const takeDeployments = trackDeployments(world.front);
   await createRepository(world.archive ?? assert.fail('The scenario has no archive.'));
   await draftConfig();
-  await setUp(world);
-  assert.deepEqual(takeDeployments(), [{ stack: 'CDKToolkit', checks: 0 }, CHECKED_MUSTER, CHECKED_MUSTER]);
+  const bootstrapCommand = await setUp(world);
+  assert.deepEqual(takeDeployments(), [BOOTSTRAP, CHECKED_MUSTER, CHECKED_MUSTER]);
+  await setUpHome(bootstrapCommand);
+  assert.deepEqual(takeDeployments(), [BOOTSTRAP, { stack: 'muster-home', checks: 0 }]);
   assert.match(
     readFileSync('calls.jsonl', 'utf8'),
     /"muster-deploy-guard".*"dynamodb".*ResourceNotFoundException/,
@@ -81,7 +84,8 @@ async function draftConfig(): Promise<void> {
   checkReport(await runCommand('muster doctor --before-deploy'));
 }
 
-async function setUp({ slack }: World): Promise<void> {
+/** Returns the command that bootstraps home, which `--yes` has only printed. */
+async function setUp({ slack }: World): Promise<string> {
   const secrets = { SLACK_SIGNING_SECRET: SIGNING_SECRET, SLACK_BOT_TOKEN: BOT_TOKEN };
   const output = await runCommand(`muster setup --yes --channel ${CHANNEL_NAME}`, secrets);
   checkReport(output);
@@ -89,8 +93,17 @@ async function setUp({ slack }: World): Promise<void> {
   assert.match(output, /do: .*muster adopt-record shop/, 'The report does not advise the strategy stop.');
   assert.match(output, /minutes for the readiness checks\.\n+(?!\n|Warning)/, 'The readiness checks have not run.');
   slack.requestUrl = parseRequestUrl(output);
-  // A second run must find nothing to deploy.
+  assert.match(output, /Home-\S+ is not deployed, because \S+ has no CDK bootstrap/, 'setup has not warned of home.');
+  return (
+    new RegExp(`cdk bootstrap \\S+/${HOME}`).exec(output)?.[0] ?? assert.fail('setup has printed no bootstrap of home.')
+  );
+}
+
+async function setUpHome(bootstrapCommand: string): Promise<void> {
+  await runCommand(bootstrapCommand);
   checkReport(await runCommand('muster setup --yes'));
+  // A further run must find nothing to deploy.
+  assert.doesNotMatch(await runCommand('muster setup --yes'), /Only the stack Home-/);
 }
 
 /** Returns the request URL of the Slack app that the printed link creates. */
