@@ -1,0 +1,43 @@
+import { isMoveUnderWay } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { findPartedRegion } from '../../plan/placement/old-writer.ts';
+import type { Placement } from '../../plan/placement/placement.ts';
+import { isMove } from '../../plan/plan.ts';
+
+/** The writer's region at its last change, and when the watch saw that. */
+export interface SeenWriter {
+  readonly region: string;
+  readonly at: string;
+}
+
+const isRebuild = ({ plan, steps }: Operation): boolean => !isMove(plan) && steps.has('recreate-home');
+
+/** Returns whether an operation is changing the databases, so that RDS may show a writer that no step has recorded yet. */
+export const isChangingDatabases = (operation: Operation): boolean =>
+  isMoveUnderWay(operation) || (isRebuild(operation) && operation.ended === undefined);
+
+/** Returns whether Muster has moved the writer to the region, or rebuilt the former one as a follower, since `seen`. Pure. */
+export function hasMusterMovedWriter(newestFirst: readonly Operation[], region: string, seen: SeenWriter): boolean {
+  return newestFirst.some((operation) => {
+    const { ended, plan, steps } = operation;
+    if (isRebuild(operation)) return plan.to === seen.region && (ended?.at ?? '') > seen.at;
+    const step = steps.get('promote-database');
+    return isMove(plan) && plan.to === region && step?.status === 'done' && (step.endedAt ?? '') > seen.at;
+  });
+}
+
+function describeEffect(placement: Placement, from: string, to: string): string {
+  if (findPartedRegion(placement) === from)
+    return `The database in ${from} does not follow it, so the two may have different data. Delete neither.`;
+  const { dns } = placement;
+  return dns.known && dns.value.includes(from)
+    ? `Users are still sent to ${from}, so they can write only while its services reach ${to}.`
+    : `The database in ${from} takes no writes.`;
+}
+
+export const formatMovedWriter = (name: string, from: string, to: string, placement: Placement): string =>
+  [
+    `*The database of ${name} in ${to} has become a writer,* and Muster has recorded no such move.`,
+    describeEffect(placement, from, to),
+    `Find out who changed it. To see whether users are served, and what to do next: \`/dr status ${name}\`.`,
+  ].join(' ');

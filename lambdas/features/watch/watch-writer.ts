@@ -1,0 +1,44 @@
+import type { RecordedPlacement } from '../../../core/engine/watch/placement-history.ts';
+import {
+  formatMovedWriter,
+  hasMusterMovedWriter,
+  isChangingDatabases,
+  type SeenWriter,
+} from '../../../core/features/watch/moved-writer.ts';
+import { getWriterRegion } from '../../../core/steps/guard.ts';
+import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
+import { tryPost } from './raise-alert.ts';
+import type { WatchTarget } from './watch-target.ts';
+
+declare module '../../../core/engine/ledger/ledger.ts' {
+  interface EventData {
+    /** The writer has changed its region, and people know of it. Stored in its own `watch#` stream. */
+    'writer-seen': SeenWriter;
+  }
+}
+
+/** Posts once each time the writer changes its region without a move of Muster, even while users are served. */
+export async function watchWriter(
+  target: WatchTarget,
+  getSample: (index: number) => Promise<RecordedPlacement>,
+): Promise<void> {
+  const { app, ledger, name } = target;
+  const { placement } = await getSample(0);
+  const region = getWriterRegion(placement);
+  if (!region) return;
+  const stream = ledger.watch(`${name}/writer`);
+  const event = (await ledger.readNewest(stream, 1))[0]?.event;
+  const seen = event?.type === 'writer-seen' ? event.data : { region: app.home, at: '' };
+  if (region === seen.region) return;
+
+  const { operations } = await loadOperationsBackTo(ledger, name);
+  if (operations.some(isChangingDatabases)) return;
+
+  if (!hasMusterMovedWriter(operations, region, seen)) {
+    // A single answer of RDS may be out of date.
+    if (getWriterRegion((await getSample(1)).placement) !== region) return;
+    const text = formatMovedWriter(name, seen.region, region, placement);
+    if (!(await tryPost(target, text, `${stream}/${event?.seq ?? 'first'}`))) return;
+  }
+  await ledger.append(stream, () => ({ type: 'writer-seen', by: 'muster', data: { region, at: placement.at } }));
+}
