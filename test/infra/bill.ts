@@ -41,7 +41,7 @@ const IDLE_RUN_S: Readonly<Record<string, number>> = {
 /** Of the reconciler, a run and application: its queries at most, and units a query. */
 const RECONCILER = { queries: 16, ofSelfTest: 3, units: 8, quietShare: 1 / 14 };
 /** Of the watch, for one application: its read units in a run, and an unchanged placement every 15 minutes. */
-const WATCH = { units: 7, records: MONTH_S / 900 };
+const WATCH = { units: 8, records: MONTH_S / 900 };
 const ENDPOINT_RUN_S = 0.025;
 /** Route 53 asks from eight regions, with two checkers each. */
 const CHECKERS = 16;
