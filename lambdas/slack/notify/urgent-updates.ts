@@ -21,7 +21,7 @@ type SearchDependencies = Pick<PublishDependencies, 'config' | 'ledger' | 'publi
 
 /** A read that hangs must not hold back the other applications' questions. */
 const READ_TIMEOUT_MS = 2_000;
-/** The reconciler takes care of older results (reconciler/redraw.ts). */
+/** The reconciler takes care of older results (lambdas/reconciler/redraw.ts). */
 const MAX_RESULT_AGE_MS = 5 * 60_000;
 
 /** Each application's newest operation, if it has ended and needs no further search. A cache miss costs only reads. */
