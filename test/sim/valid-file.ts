@@ -33,7 +33,7 @@ const deciders = fc
       },
       { requiredKeys: ['people'] },
     ),
-    deletion: fc.constantFrom({ people: 1 }, { people: 1, requesterCounts: false, expires_minutes: 60 }),
+    deletion: fc.constantFrom({ people: 1, requesterCounts: true }, { people: 1, expires_minutes: 60 }),
   })
   .map(({ approvers, more, rule, deletion }) => ({
     people: {
