@@ -184,7 +184,7 @@ function expectFinalMessage(row: ExpectedRun, { result }: Run): void {
   // A refused request has no operation, and only the requester gets a message.
   if (row.outcome === 'refused') expect(root).toBeUndefined();
   else if (row.outcome === 'succeeded')
-    expect(root?.text).toMatch(/^DONE: .*(Muster knows of nothing else to do|Do this now|Next: )/);
+    expect(root?.text).toMatch(/^DONE: .*(Muster knows of nothing else|Do this now|Next: )/);
   else expect(root?.text).toMatch(new RegExp(`^${HEADLINES[row.outcome]}: .*/dr [a-z]+ [a-z]+`, 's'));
 }
 

@@ -69,7 +69,7 @@ test('the to-do items of a promote and its failback stay in the status until dis
   const deadline =
     /^\*By .* UTC:\* to list lost rows, restore a temporary database copy\. Production stays untouched\. See Details\.$/m;
   expect(read['promote']).toMatch(deadline);
-  expect(read['promote']?.split(/\s+/).length).toBeLessThanOrEqual(90);
+  expect(read['promote']?.split(/\s+/).length, read['promote']).toBeLessThanOrEqual(90);
   expect(read['details']).toMatch(/aws ecs update-service.*infrastructure code.*muster-rescue-\*.*In AWS’s console/s);
   expect(read['status']).toMatch(/restore a temporary database copy.*dismiss shop backup/);
   expect(read['failback']).not.toContain('When you have time');

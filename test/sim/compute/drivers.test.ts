@@ -57,7 +57,7 @@ test('a promote’s final message names a custom driver that keeps failing at ho
     const cause = 'Muster cannot see web (shop-web-look threw: the pool is broken)';
     expect(story.readSlack()).toContain(`what runs there is not known; ${cause}`);
     expect(story.readSlack()).toContain(`nothing runs in us-east-2. ${cause}`);
-    expect(story.readSlack()).not.toContain('Muster knows of nothing else to do');
+    expect(story.readSlack()).not.toContain('Muster knows of nothing else');
     expect(await story.look('status shop')).toContain(cause);
   });
   expect(broken).toEqual([]);
@@ -72,7 +72,7 @@ test('Muster asks for a manual check of home if its Kubernetes API does not resp
     await story.wait(1);
     expect(story.readSlack()).toContain('nothing runs in us-east-2. Muster cannot see its services');
     expect(await story.look('status shop')).toMatch(/Parts of us-east-2 .*Stop jobs in us-east-2: this worker/s);
-    expect(story.readSlack()).not.toContain('Muster knows of nothing else to do');
+    expect(story.readSlack()).not.toContain('Muster knows of nothing else');
   });
   expect(broken).toEqual([]);
 });

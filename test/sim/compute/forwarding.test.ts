@@ -32,7 +32,7 @@ test('the plan, DONE, the status and the report count jobs, and a later drill’
     expect(story.readSlack()).toMatch(
       /@U0ANA.* 152 jobs could not follow .* KmsAccessDenied\. Enable the queue’s KMS key/,
     );
-    expect(story.readSlack()).not.toMatch(/Muster knows of nothing else to do|Writes lost:\*? none\./);
+    expect(story.readSlack()).not.toMatch(/Muster knows of nothing else|Writes lost:\*? none\./);
     expect(await story.look('status shop')).toMatch(/Do this now.*152 jobs could not follow/s);
 
     const repaired_ms = story.now_ms();
@@ -40,7 +40,7 @@ test('the plan, DONE, the status and the report count jobs, and a later drill’
     await story.wait(1.5);
     expect([home.list().length, standby.list().length]).toEqual([0, 152]);
     expect(story.readSlack(repaired_ms)).toMatch(/152 jobs have followed from the queue shop-jobs-a.*none waited/);
-    expect(story.readSlack(repaired_ms)).toContain('Muster knows of nothing else to do');
+    expect(story.readSlack(repaired_ms)).toContain('Muster knows of nothing else');
     for (const line of ['status shop', 'report'])
       expect(await story.look(line)).toContain('152 have followed to us-west-2, and none waited in us-east-2');
 
@@ -99,7 +99,7 @@ test('a group counts its jobs, also in another account, and one that cannot foll
     await story.wait(2);
     expect(story.readSlack()).toContain('5 have followed to us-west-2, and about 7 waited in us-east-2');
     expect(story.readSlack()).toMatch(/@U0ANA.* 7 jobs could not follow from the queue blog-jobs-a/);
-    expect(story.readSlack()).not.toContain('Muster knows of nothing else to do');
+    expect(story.readSlack()).not.toContain('Muster knows of nothing else');
 
     faults.key = undefined;
     await story.wait(1.5);

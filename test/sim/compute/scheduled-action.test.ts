@@ -5,8 +5,8 @@ import { tellStory } from '../stories/story.ts';
 const ADVICE = 'scheduled action nightly may scale web down, so change it before it runs.';
 
 test.each([
-  ['lowers', 1, ADVICE, 'Muster knows of nothing else to do'],
-  ['raises', 24, 'Muster knows of nothing else to do', 'scheduled action'],
+  ['lowers', 1, ADVICE, 'Muster knows of nothing else'],
+  ['raises', 24, 'Muster knows of nothing else', 'scheduled action'],
 ])('DONE says what is needed if a scheduled action %s the standby’s count', async (_, count, said, unsaid) => {
   const broken = await tellStory(buildShape(['aurora', 'ecs', 'record']), async (story) => {
     await story.callByHand('us-west-2', story.app.services.scaling.service, 'PutScheduledAction', {

@@ -89,7 +89,7 @@ test('one approval moves two databases out of a lost region, and each view names
   for (const view of [done, await ask('status store')]) {
     expect(view).toContain(NAME_TO_DO);
     expect(view).toContain('Check that store can write to the database notes. Muster did not move it.');
-    expect(view).not.toMatch(/Muster knows of nothing else to do|Check that ledger runs/);
+    expect(view).not.toMatch(/Muster knows of nothing else|Check that ledger runs/);
   }
   // Readiness runs by itself after a move, and Lambda refuses a second run meanwhile.
   await pass(300);

@@ -117,7 +117,7 @@ test('a drill that the weekly CI workflow runs does not postpone the drill remin
   expect(lines).toEqual(['may-deploy shop', 'drill shop weekly']);
   const before = await readDrills();
   for (const line of lines) expect(await type('ci', line)).toMatchObject({ status: 0 });
-  expect(await readDrills()).toEqual(before);
+  expect(await readDrills()).toEqual({ ...before, passedInPipeline: expect.objectContaining({ on: before.today }) });
   expect(await type('ana', 'drill shop practice')).toMatchObject({ status: 0 });
   const practised = await readDrills();
   expect(practised.due > before.due).toBe(true);

@@ -160,7 +160,7 @@ test('an unlisted cache and a check of the wrong region block no armed promote, 
     expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
     expect(story.readSlack()).toContain('The cache ldgnf-sessions may be read-only');
     expect(story.readSlack()).toMatch(/DONE.*us-west-2 is the primary of the Global Datastore ldgnf-sessions/s);
-    expect(story.readSlack()).not.toContain('Muster knows of nothing else to do');
+    expect(story.readSlack()).not.toContain('Muster knows of nothing else');
   });
   expect(failures).toEqual([]);
 });

@@ -44,7 +44,7 @@ test('DONE asks for a write through a further entrance, whose health check prove
     await story.run('promote shop');
     await story.wait(0.5);
     expect(story.readSlack()).toContain(`try a write through ${API}. Muster tried none there.`);
-    expect(story.readSlack()).not.toContain('Muster knows of nothing else to do');
+    expect(story.readSlack()).not.toContain('Muster knows of nothing else');
   }));
 
 test('after Skip, the status and the Home tab name the service that has no task', () =>

@@ -62,7 +62,7 @@ test('the status names a worker service that a finished promote did not start', 
     const status = await story.look('status shop');
     expect(status).toMatch(/jobs runs 0 of 2.*stop jobs in us-east-2, and then start it/s);
     expect(status).not.toMatch(/ready to promote|If you promote/);
-    expect(story.readSlack()).not.toContain('Muster knows of nothing else to do');
+    expect(story.readSlack()).not.toContain('Muster knows of nothing else');
   });
   expect(broken).toEqual([]);
 });

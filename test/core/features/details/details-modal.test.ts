@@ -42,7 +42,7 @@ test('to-do items that do not fit in the message appear in full in the Details d
   const streams = endedPromote({}, { toDo });
   const words = renderAsText(renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now));
   expect(words).toMatch(/\*Do this now\*\n1\. Start the worker number 0\.\n.*5\. Read 2 more in Details\./s);
-  expect(words).not.toContain('Muster knows of nothing else to do');
+  expect(words).not.toContain('Muster knows of nothing else');
   expect(renderAsText(renderDetails(streams.operation()))).toContain(
     'Start the worker number 5. It is still disabled.',
   );

@@ -62,7 +62,7 @@ test.each([
   for (const view of Object.values(views)) {
     expect(view).toContain(text);
     expect(view).not.toMatch(
-      /Muster knows of nothing else to do|writes lost:\*? none(?!, but jobs may be left in us-east-1)/i,
+      /Muster knows of nothing else|writes lost:\*? none(?!, but jobs may be left in us-east-1)/i,
     );
   }
 });
@@ -72,7 +72,7 @@ test('once jobs have followed, every view says how many', () => {
 
   for (const view of Object.values(views))
     expect(view).toContain('12 have followed to us-west-2, and none waited in us-east-1 at 2026-11-20 23:21:30 UTC.');
-  expect(views.slack).toMatch(/\*Writes lost:\* none\.\n.*Muster knows of nothing else to do/s);
+  expect(views.slack).toMatch(/\*Writes lost:\* none\.\n.*Muster knows of nothing else/s);
 });
 
 test('a group adds up its jobs, for each home region', () => {

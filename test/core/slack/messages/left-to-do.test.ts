@@ -64,7 +64,7 @@ test('the follow-ups suggest `/dr reprotect` when home’s database is stale', (
 
 test.each([
   [true, '*Next:* stop your jobs and scripts from using the old database.'],
-  [false, 'Muster knows of nothing else to do.'],
+  [false, 'Muster knows of nothing else.'],
 ])('a move’s closing sentence depends on whether the old database accepts writes (%s)', (hasOldWriter, sentence) => {
   expect(formatDismissal(sortFollowUps([{ ...left, kind: 'standby', hasOldWriter }]), false)).toBe(sentence);
 });

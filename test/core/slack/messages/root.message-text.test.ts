@@ -19,7 +19,7 @@ test('a message’s plain text drops markup and keeps names and commands intact'
 
 test('the DONE message is brief in Slack and lists every follow-up in the terminal', () => {
   expect(renderRootMessage(streams.operation(), TEAM_CONFIG, streams.now).text).toBe(
-    'DONE: REAL promote of shop to us-west-2. <@U0ANA> <@U0BO> shop serves users from us-west-2. Downtime: at least 6 min 12 s. Writes lost: unknown, not measured. By 2026-11-21 23:15:33 UTC: to list lost rows, restore a temporary database copy. Production stays untouched. See Details. Until the failback: there is no standby. Do not use us-east-1, and do not apply your infrastructure code. Muster knows of nothing else to do.',
+    'DONE: REAL promote of shop to us-west-2. <@U0ANA> <@U0BO> shop serves users from us-west-2. Downtime: at least 6 min 12 s. Writes lost: unknown, not measured. By 2026-11-21 23:15:33 UTC: to list lost rows, restore a temporary database copy. Production stays untouched. See Details. Until the failback: there is no standby. Do not use us-east-1, and do not apply your infrastructure code. Muster knows of nothing else.',
   );
   expect(formatPlainSummary(streams.operation(), TEAM_CONFIG, streams.now)).toMatch(
     /1\. Do not use us-east-1 yet\..*muster-rescue-\*.*\d\. There is no standby now\. .*\/dr failback shop/,

@@ -266,7 +266,7 @@ describe('the final message', () => {
       '*Writes lost:* *unknown*, not measured.',
       '*By 2026-11-21 23:15:33 UTC:* to list lost rows, restore a temporary database copy. Production stays untouched. See Details.',
       '*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
-      'Muster knows of nothing else to do.',
+      'Muster knows of nothing else.',
       '[Details] [Report] [Add a finding ...]',
     ]);
   });
