@@ -7,20 +7,19 @@ import { isMove } from '../../plan/plan.ts';
 /** The writer's region at its last change, and when the watch saw that. */
 export interface SeenWriter {
   readonly region: string;
+  /** The region of a second database that took writes then. */
+  readonly oldRegion?: string;
   readonly at: string;
 }
 
-const isRebuild = ({ plan, steps }: Operation): boolean => !isMove(plan) && steps.has('recreate-home');
-
 /** Returns whether an operation is changing the databases, so that RDS may show a writer that no step has recorded yet. */
 export const isChangingDatabases = (operation: Operation): boolean =>
-  isMoveUnderWay(operation) || (isRebuild(operation) && operation.ended === undefined);
+  isMoveUnderWay(operation) || (operation.ended === undefined && operation.steps.has('recreate-home'));
 
-/** Returns whether Muster has moved the writer to the region, or rebuilt the former one as a follower, since `seen`. Pure. */
-export function hasMusterMovedWriter(newestFirst: readonly Operation[], region: string, seen: SeenWriter): boolean {
-  return newestFirst.some((operation) => {
-    const { ended, plan, steps } = operation;
-    if (isRebuild(operation)) return plan.to === seen.region && (ended?.at ?? '') > seen.at;
+/** Returns whether the region's database has become a writer since `seen`, and no move of Muster has made it one. Pure. */
+export function isWriterMovedByHand(newestFirst: readonly Operation[], region: string, seen: SeenWriter): boolean {
+  if (region === seen.region || region === seen.oldRegion) return false;
+  return !newestFirst.some(({ plan, steps }) => {
     const step = steps.get('promote-database');
     return isMove(plan) && plan.to === region && step?.status === 'done' && (step.endedAt ?? '') > seen.at;
   });

@@ -1,8 +1,8 @@
 import type { RecordedPlacement } from '../../../core/engine/watch/placement-history.ts';
 import {
   formatMovedWriter,
-  hasMusterMovedWriter,
   isChangingDatabases,
+  isWriterMovedByHand,
   type SeenWriter,
 } from '../../../core/features/watch/moved-writer.ts';
 import { getWriterRegion } from '../../../core/steps/guard.ts';
@@ -24,21 +24,24 @@ export async function watchWriter(
 ): Promise<void> {
   const { app, ledger, name } = target;
   const { placement } = await getSample(0);
-  const region = getWriterRegion(placement);
-  if (!region) return;
+  if (!placement.writer?.known) return;
+  const { region, oldRegion } = placement.writer.value;
+  if (region === null) return;
+
   const stream = ledger.watch(`${name}/writer`);
   const event = (await ledger.readNewest(stream, 1))[0]?.event;
-  const seen = event?.type === 'writer-seen' ? event.data : { region: app.home, at: '' };
-  if (region === seen.region) return;
+  const seen: SeenWriter = event?.type === 'writer-seen' ? event.data : { region: app.home, at: '' };
+  if (region === seen.region && oldRegion === seen.oldRegion) return;
 
   const { operations } = await loadOperationsBackTo(ledger, name);
   if (operations.some(isChangingDatabases)) return;
 
-  if (!hasMusterMovedWriter(operations, region, seen)) {
+  if (isWriterMovedByHand(operations, region, seen)) {
     // A single answer of RDS may be out of date.
     if (getWriterRegion((await getSample(1)).placement) !== region) return;
     const text = formatMovedWriter(name, seen.region, region, placement);
     if (!(await tryPost(target, text, `${stream}/${event?.seq ?? 'first'}`))) return;
   }
-  await ledger.append(stream, () => ({ type: 'writer-seen', by: 'muster', data: { region, at: placement.at } }));
+  const data = { region, ...(oldRegion && { oldRegion }), at: placement.at };
+  await ledger.append(stream, () => ({ type: 'writer-seen', by: 'muster', data }));
 }

@@ -36,12 +36,15 @@ test.each<[ShapeWord, MoveByHand['method'], string]>([
   expect(brokenRules).toEqual([]);
 });
 
-test('the rebuild of a standby that someone has detached is no second move by hand', async () => {
+test('giving up a standby that someone has detached is no second move by hand', async () => {
   const brokenRules = await tellStory(buildShape(['replica', 'ecs']), async (story) => {
     await moveByHand(story, 'detach', 'standby');
     await waitAfterWriterIn(story, STANDBY);
-    expect((await story.run('reprotect shop'))?.ended?.outcome).toBe('succeeded');
-    await story.wait(3);
+    // Muster asks for this tag before it rebuilds the standby. From then on, it takes home for the only writer.
+    const Tags = [{ Key: 'muster:succeeded-by', Value: `arn:aws:rds:${HOME}:111122223333:db:shop-a` }];
+    const input = { ResourceName: `arn:aws:rds:${STANDBY}:111122223333:db:shop-b`, Tags };
+    await story.callByHand(STANDBY, story.app.services.rds.service, 'AddTagsToResource', input);
+    await story.wait(2);
     expect(listReportedWriters(story)).toEqual([STANDBY]);
   });
   expect(brokenRules).toEqual([]);
