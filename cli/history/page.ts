@@ -18,7 +18,7 @@ header, main { padding-inline: max(1rem, 50vw - 40rem); }
 .unread { margin-bottom: 1rem; padding: .75rem 1rem; background: var(--card); border-left: .3rem solid var(--bad); }
 .period table { table-layout: fixed; } .period p { margin: 0; } .period a { color: inherit; }
 .period td small { display: block; color: var(--faint); } .period code { font-size: .85em; word-break: break-all; }
-.period th { width: 11%; } .period th:nth-child(2) { width: 27%; } .period th:nth-child(3n) { width: 20%; }
+.period th { width: 11%; } .period th:nth-child(2) { width: 23%; } .period th:nth-child(3n) { width: 20.5%; } .period th:nth-child(5) { width: 14%; }
 details { margin-top: .4rem; } summary { cursor: pointer; color: var(--faint); font-size: .875rem; }
 details[open] { padding-bottom: 2rem; } details[open] summary { margin-bottom: 1rem; color: var(--text); font-weight: 600; }
 @page { size: landscape; margin: 12mm; }
@@ -84,13 +84,13 @@ ${entries.flatMap(({ report }) => (report === undefined ? [] : renderFullReport(
 function renderRow({ operation, report }: PeriodEntry): readonly (string | Markup)[] {
   const { id, title, outcome, why, hasStartedNothing, requester, reason, approvals, nature, says } = operation;
   const outcomeClass = outcome === 'succeeded' ? 'good' : 'warn';
-  const whyText = outcome === 'succeeded' || !why ? '' : `: ${shortenToSentences(why, 100)}`;
+  const whyText = outcome === 'succeeded' || !why ? '' : capitalize(shortenToSentences(why, 100));
   const people = [`requested by ${requester}`, ...formatRounds(approvals, { withTimes: true })];
   const noFigure = nature === 'rehearsal' ? 'no users moved' : 'not measured';
   return [
     formatUtc(operation.requestedAt),
-    html`<div>${title} <b class="${outcomeClass}">${outcome ?? 'under way'}</b>${hasStartedNothing ? NOTHING_STARTED_CLAUSE : whyText}<small>${report === undefined ? id : html`<a href="#${id}-summary">${id}</a>`}</small></div>`,
-    html`<div>${capitalize(people.join('; '))}<small>${reason}</small></div>`,
+    html`<div>${title} <b class="${outcomeClass}">${outcome ?? 'under way'}</b>${hasStartedNothing ? NOTHING_STARTED_CLAUSE : ''}<small>${whyText}</small><small>${report === undefined ? id : html`<a href="#${id}-summary">${id}</a>`}</small></div>`,
+    html`<div>${capitalize(people.join('; '))}<small>${reason && `Reason: ${reason}`}</small></div>`,
     says?.downtime ?? noFigure,
     says?.loss ?? noFigure,
     report === undefined ? html`<b class="bad">not read</b>` : renderHash(report),
