@@ -94,7 +94,7 @@ test('every function and alarm that "Everything that pages" describes may publis
 test.each<[string, Resource['Properties']]>([
   ['AWS::RDS::EventSubscription', { SnsTopicArn: { Ref: 'Pages' } }],
   ['AWS::Events::Rule', { Targets: [{ Arn: 'arn:aws:sns:us-west-2:111122223333:on-call' }] }],
-  ['AWS::CloudWatch::Alarm', { AlarmDescription: 'It is new. docs/operate.md#alarm-new' }],
+  ['AWS::CloudWatch::Alarm', { AlarmDescription: 'It is new. #alarm-new' }],
   ['AWS::IAM::Role', { RoleName: 'muster-archive-us-west-2', Policies: [{ Action: 'sns:Publish' }] }],
   [
     'AWS::SNS::TopicPolicy',
