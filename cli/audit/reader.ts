@@ -1,3 +1,4 @@
+import { truncateText } from '../../core/base/shorten.ts';
 import { type ReadAws, ReadError } from '../../core/checks/check.ts';
 import { formatFindingId } from '../../core/checks/finding-ids.ts';
 import { findOtherBucketRegion, isNotFoundError } from '../../lambdas/base/errors.ts';
@@ -36,7 +37,7 @@ export function describeFailedRead({ action, region, isDenied, errorText }: Fail
   const call = region === 'global' || /^(route53|iam):/.test(action) ? action : `${action} in ${region}`;
   return isDenied
     ? { what: `no permission for ${call}`, fix: suggestPermissionFix(action) }
-    : { what: `${call} failed: ${errorText.slice(0, MAX_ERROR_LENGTH)}`, fix: suggestRetry() };
+    : { what: `${call} failed: ${truncateText(errorText, MAX_ERROR_LENGTH)}`, fix: suggestRetry() };
 }
 
 /** Converts a failed call. Returns undefined if the error only means that the resource is absent or in another region. */

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { truncateText } from '../../core/base/shorten.ts';
 import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 import { requireWebUrl } from '../usage.ts';
 
@@ -43,7 +44,7 @@ export function createSlackCaller(
         await sleep(Math.min(Number(response.headers.get('retry-after')) || 1, 60) * 1000);
         return call(method, args, attempt + 1);
       }
-      if (response.status !== 200) throw new Error(`HTTP ${response.status}: ${text.slice(0, 100)}`);
+      if (response.status !== 200) throw new Error(`HTTP ${response.status}: ${truncateText(text, 100)}`);
       const body = JSON.parse(text) as Readonly<Record<string, unknown>>;
       const error = String(body['error'] ?? '');
       if (isTransientSlackError(error)) throw new Error(error);

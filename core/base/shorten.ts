@@ -21,13 +21,13 @@ const ERROR_CODE_PATTERN = /\b[A-Z]\w*(?:Exception|Fault|Error|Denied|Failure)\b
  * Shortens external text to `maxLength` UTF-16 units. An AWS error is cut in the middle, because its cause is at the
  * end.
  */
-export function shortenKeepingCause(text: string, maxLength: number, truncate = truncateAtWord): string {
+export function shortenKeepingCause(text: string, maxLength: number, truncate = truncateAndClose): string {
   if (text.length <= maxLength) return text;
   const simplified = replaceArnsWithNames(simplifyAccessDenied(text));
   if (simplified.length <= maxLength || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, maxLength);
   // Start the ending at a word boundary, unless it is a single word.
   const ending = simplified.slice(-Math.floor(maxLength * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
-  return `${truncate(simplified, maxLength - ending.length - 1)} ${ending}`;
+  return `${truncate(simplified, maxLength - ending.length - 1, ending)} ${ending}`;
 }
 
 /** Like `shortenKeepingCause`, but cuts at the end of a clause where possible, unless the text quotes an AWS error. */
@@ -37,7 +37,8 @@ export function shortenToClause(text: string, maxLength: number): string {
   const clauseEndIndex = semicolonIndex >= MIN_CLAUSE_LENGTH ? semicolonIndex : text.indexOf(': ');
   if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > maxLength) return shortenKeepingCause(text, maxLength);
   // If the cut falls inside parentheses, drop the unclosed part.
-  return text.slice(0, clauseEndIndex).replace(/ \([^()]*$/, '');
+  const clause = closeCutBrackets(text.slice(0, clauseEndIndex).replace(/ \([^()]*$/, ''));
+  return shortenKeepingCause(clause, maxLength);
 }
 
 /** A clause with fewer characters than this is too short to be useful by itself. */
@@ -53,8 +54,29 @@ export function truncateText(text: string, maxLength: number): string {
 }
 
 /** Cuts like `truncateText`, but after a whole word, unless the first one is too long. */
-function truncateAtWord(text: string, maxLength: number): string {
+export function truncateAtWord(text: string, maxLength: number): string {
   if (text.length <= maxLength) return text;
   const wholeWords = text.slice(0, Math.max(0, text.lastIndexOf(' ', maxLength - 3))).replace(/[\s,;:.]+$/, '');
   return wholeWords === '' ? truncateText(text, maxLength) : `${wholeWords}...`;
+}
+
+/** Cuts like `truncateAtWord`, and closes the brackets that the cut leaves open, unless `ending` closes them. */
+function truncateAndClose(text: string, maxLength: number, ending = ''): string {
+  if (text.length <= maxLength) return text;
+  const cutText = truncateAtWord(text, maxLength);
+  const closedText = cutText + getMissingBrackets(cutText + ending);
+  const mustShrink = closedText.length > maxLength && cutText.length <= maxLength;
+  return mustShrink ? truncateAndClose(text, cutText.length - 1, ending) : closedText;
+}
+
+/** Marks a cut that fell inside brackets, and closes them. */
+export function closeCutBrackets(cutText: string): string {
+  const brackets = getMissingBrackets(cutText);
+  return brackets === '' ? cutText : `${cutText.replace(/\.+$/, '')}...${brackets}`;
+}
+
+function getMissingBrackets(text: string): string {
+  let depth = 0;
+  for (const bracket of text.match(/[()]/g) ?? []) depth = Math.max(0, depth + (bracket === '(' ? 1 : -1));
+  return ')'.repeat(depth);
 }

@@ -3,6 +3,7 @@ import type { CloudFormationCustomResourceEvent } from 'aws-lambda';
 import { findFlagEndpointFault } from '../../core/aws/checkers.ts';
 import { findFlagRouteProblem } from '../../core/aws/flag-answer.ts';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
+import { truncateText } from '../../core/base/shorten.ts';
 import { askFlag } from '../aws/ask-flag.ts';
 import { respondToCloudFormation } from '../aws/custom-resource.ts';
 import {
@@ -28,7 +29,7 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
   const isReady = result.ok && result.value;
   const why = result.ok
     ? `Route 53's checkers gave no steady result within ${HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES} minutes`
-    : result.failure.text.slice(0, 500);
+    : truncateText(result.failure.text, 500);
   await respondToCloudFormation(event.ResponseURL, {
     Status: isReady ? 'SUCCESS' : 'FAILED',
     ...(isReady

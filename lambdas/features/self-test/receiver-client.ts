@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { SELF_TEST } from '../../../core/base/kinds.ts';
+import { truncateText } from '../../../core/base/shorten.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
 import { CONFIRM_MODAL } from '../../../core/slack/inbound.ts';
@@ -67,7 +68,7 @@ async function postSigned(receiver: ReceiverEndpoint, body: string, sentAt_s: nu
       body,
       signal: controller.signal,
     });
-    const responseText = (await response.text()).slice(0, 300);
+    const responseText = truncateText(await response.text(), 300);
     // Only an empty body means success. A refusal also has status 200, so that Slack shows its text to the user.
     return response.ok && responseText === '' ? undefined : `the receiver answered ${response.status}: ${responseText}`;
   } catch (error) {

@@ -1,3 +1,4 @@
+import { truncateText } from '../../../core/base/shorten.ts';
 import type { Alert } from '../../../core/features/watch/alerts.ts';
 import { collectWatchEvidence } from '../../../core/features/watch/availability.ts';
 import { findCoveringMute } from '../../../core/features/watch/muted-outage.ts';
@@ -37,7 +38,7 @@ export async function handleAlert(
     ...(await observeDataAdvice(target, placement)),
     ...markOpenFailback(newestOperation),
   };
-  const receivedAlert = { by, says: says.slice(0, MAX_ALERT_LENGTH), sentAt, ...evidence, looked: '1 check' };
+  const receivedAlert = { by, says: truncateText(says, MAX_ALERT_LENGTH), sentAt, ...evidence, looked: '1 check' };
   await ledger.append(ledger.watch(name), () => ({ type: 'alert-heard', by: 'muster', data: receivedAlert }));
   await postWatchMessage(target, receivedAlert, history);
 }

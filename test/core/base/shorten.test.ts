@@ -84,3 +84,26 @@ test('a text is cut after a whole word, wherever the limit falls', () => {
     ]);
   }
 });
+
+describe('a cut inside brackets', () => {
+  const text =
+    'web has 0 of 6 tasks (Capacity is unavailable at this time. Please try again later (or in another zone). Thank you). Press Retry';
+
+  test('is marked, and the brackets are closed', () => {
+    expect(shortenToSentences(text, 70)).toBe('web has 0 of 6 tasks (Capacity is unavailable at this time...)');
+    expect(shortenKeepingCause(text, 50)).toBe('web has 0 of 6 tasks (Capacity is unavailable...)');
+  });
+
+  test.each([shortenToSentences, shortenKeepingCause])('leaves none open, at any limit (%#)', (shorten) => {
+    for (let limit = 10; limit <= text.length; limit += 1) {
+      const shown = shorten(text, limit);
+      expect(shown.length, shown).toBeLessThanOrEqual(limit);
+      expect(shown.split('(').length, shown).toBe(shown.split(')').length);
+    }
+  });
+
+  test('leaves the closing bracket to the end of an AWS error, which is kept', () => {
+    const shown = shortenKeepingCause(`it failed (ServerException: ${'very '.repeat(40)}busy)`, 80);
+    expect(shown).toMatch(/^it failed \([^()]+\.\.\. [^()]+ busy\)$/);
+  });
+});

@@ -1,4 +1,5 @@
 import { KIND_TRAITS } from '../../../base/kinds.ts';
+import { shortenKeepingCause, truncateAtWord } from '../../../base/shorten.ts';
 import { quoteForReport, quoteText } from '../../../engine/format/block-kit.ts';
 import { formatSlackDateTime, formatUtcTime } from '../../../engine/format/text.ts';
 import type { Operation } from '../../../engine/operation.ts';
@@ -68,18 +69,22 @@ function formatWriterLocation(operation: Operation): string {
   }
   if (noReturn?.how === 'seen') return `${plan.to}: it was there before this operation`;
   if (noReturn !== undefined)
-    return `*unknown*: ${quoteText(formatAct(noReturn.act), 120)} was called, its completion was not seen`;
+    return `*unknown*: ${quoteShortened(formatAct(noReturn.act))} was called, its completion was not seen`;
   if (plan.database.method === 'adopt')
     return `not confirmed: it was in ${plan.to}, or on its way there, before this operation`;
   const region = plan.database.writerArn?.split(':')[3];
   return region === undefined ? 'AWS named none' : `${region}: Muster did not move it`;
 }
 
+/** Leaves a cut bracket open, because the report's hash covers this text. */
+const quoteShortened = (text: string): string =>
+  quoteText(shortenKeepingCause(text.replace(/\s+/g, ' ').trim(), 120, truncateAtWord));
+
 function formatTrafficLocation(operation: Operation): string {
   const { plan } = operation;
   const step = operation.steps.get('switch-traffic');
   if (step?.outcome === 'done' || step?.outcome === 'adopted') return plan.to;
-  if (step?.outcome === 'unconfirmed') return `${plan.to}, but not confirmed: ${quoteText(step.detail, 120)}`;
+  if (step?.outcome === 'unconfirmed') return `${plan.to}, but not confirmed: ${quoteShortened(step.detail)}`;
   if ((step?.acts.length ?? 0) > 0) return '*unknown*: the change was requested, its effect was not seen';
   switch (getEarlyTrafficState(operation)) {
     case 'away':
