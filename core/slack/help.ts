@@ -1,5 +1,6 @@
 import { OPERATION_KINDS } from '../base/kinds.ts';
 import { formatModeLine, type HasMode, mayMove, mayRun } from '../base/mode.ts';
+import { sanitizeWord } from './command-arguments.ts';
 import { suggestCommands } from './command-synonyms.ts';
 import { COMMAND_NAMES, COMMANDS, type CommandSpec, findCommand, HELP_SECTION_TITLES } from './commands.ts';
 
@@ -37,6 +38,7 @@ export function formatHelp(topic: string | undefined, application = 'shop', grou
     .map(({ name }) => name);
 
   return [
+    ...(topic ? [`\`${sanitizeWord(topic)}\` is not a command.`] : []),
     ...modeLines.map((line) => `${line} \`/dr plan ${application}\` shows the possible loss.`),
     ...menuLines,
     ...(group === undefined || !mayMove(app)
