@@ -1,4 +1,5 @@
-import { matchTypedName } from '../base/name-matching.ts';
+import type { Config } from '../base/config/schema.ts';
+import { matchTypedName, normalizeTypedName } from '../base/name-matching.ts';
 import { MAX_REASON_LENGTH } from '../base/reason-length.ts';
 import { truncateText } from '../base/shorten.ts';
 import type { LedgerEvent, PersonLock } from './ledger/ledger.ts';
@@ -40,21 +41,23 @@ export function listActiveLocks(events: readonly LedgerEvent[]): readonly Person
 
 /**
  * Picks the lock to remove: the named person's, or else the caller's own. So people remove another person's lock only
- * on purpose.
+ * on purpose. A person is named by id, or as Muster shows them. A name that two owners share picks no lock.
  */
 export function findLockToRemove(
+  { people }: Pick<Config, 'people'>,
   locks: readonly PersonLock[],
   callerId: string,
   ownerName: string,
 ): PersonLock | undefined {
-  const owner =
-    ownerName === ''
-      ? callerId
-      : matchTypedName(
-          ownerName.replace(/^@/, ''),
-          locks.map(({ by }) => by),
-        );
-  return locks.find(({ by }) => by === owner);
+  const ownerIds = locks.map(({ by }) => by);
+  const ownerId = ownerName === '' ? callerId : matchTypedName(ownerName.replace(/^@/, ''), ownerIds);
+  if (ownerId !== undefined) return locks.find(({ by }) => by === ownerId);
+
+  const namedLocks = locks.filter(({ by }) => {
+    const name = people[by]?.name ?? by;
+    return [name, `${name} (${by})`].map(normalizeTypedName).includes(normalizeTypedName(ownerName));
+  });
+  return namedLocks.length === 1 ? namedLocks[0] : undefined;
 }
 
 /**

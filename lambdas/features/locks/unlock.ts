@@ -21,7 +21,7 @@ export const handleUnlock: CommandHandler<'unlock'> = async (context, { applicat
     const events = toEvents(records);
     isDuplicate = events.some((event) => event.type === 'lock-lifted' && event.data.command === triggerId);
     activeLocks = listActiveLocks(events);
-    removedLock = findLockToRemove(activeLocks, by, personName);
+    removedLock = findLockToRemove(context.config, activeLocks, by, personName);
     return isDuplicate || removedLock === undefined
       ? undefined
       : { type: 'lock-lifted', by, data: { of: removedLock.by, command: triggerId } };

@@ -3,6 +3,7 @@ import type { NewEvent, PersonLock } from '../../../core/engine/ledger/ledger.ts
 import { findLockToRemove } from '../../../core/engine/person-locks.ts';
 import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { locked, set } from '../locks.ts';
+import { TEAM_CONFIG } from '../messages-world.ts';
 
 const lift = (by: string, of: string): NewEvent => ({ type: 'lock-lifted', by, data: { of, command: `${by}/${of}` } });
 const passed: NewEvent = { type: 'lock-passed', by: 'ana', data: { operation: 'promote-shop-1', override: null } };
@@ -35,12 +36,23 @@ describe('locks set by people', () => {
     ['ana', '', 'ana'],
     ['ana', 'Bo', 'bo'],
     ['chen', '@ana', 'ana'],
+    ['chen', 'Ana Souza', 'ana'],
+    ['chen', '@ana souza', 'ana'],
+    ['chen', 'Ana Souza (ana)', 'ana'],
+    ['chen', 'Souza', undefined],
     ['chen', '', undefined],
     ['ana', 'chen', undefined],
     ['ana', 'an', undefined],
   ])('an unlock by %s with the name "%s" removes the lock of %s', (own, named, whose) => {
     const two = locked(set('ana', 'freeze'), set('bo', 'patches'));
-    expect(findLockToRemove(two, own, named)?.by).toBe(whose);
+    expect(findLockToRemove(TEAM_CONFIG, two, own, named)?.by).toBe(whose);
+  });
+
+  test('a name that two owners share removes no lock', () => {
+    const person = { name: 'Ana Souza', slack: [], approver: true };
+    const two = locked(set('ana', 'freeze'), set('bo', 'patches'));
+    const findOwner = (name: string) => findLockToRemove({ people: { ana: person, bo: person } }, two, 'ana', name)?.by;
+    expect([findOwner('Ana Souza'), findOwner('Ana Souza (bo)')]).toEqual([undefined, 'bo']);
   });
 });
 

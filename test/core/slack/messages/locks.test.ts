@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { unescapeMrkdwn } from '../../../../core/engine/format/block-kit.ts';
 import { listDeviations } from '../../../../core/features/report/report.ts';
+import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderLockOverride } from '../../../../core/slack/messages/locks.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
@@ -51,14 +52,21 @@ describe('a request for a locked application', () => {
 });
 
 describe('the dialog for a locked application', () => {
+  const { plan } = requestedPromote().operation();
   const locks = locked(set('ana', 'freeze'), set('bo', '*now* <!channel> `x`\nand more'));
   test('the dialog shows who locked the application and asks for a reason to override', () => {
-    const words = renderAsText({ text: '', blocks: renderLockOverride(TEAM_CONFIG, locks) });
+    const words = renderAsText({ text: '', blocks: renderLockOverride(TEAM_CONFIG, plan, locks) });
     expect(words).toContain('*Locked by* Ana Souza since');
     expect(words).toContain('&lt;!channel&gt;');
     expect(unescapeMrkdwn(words)).toContain('*now* <!channel> `x` and more');
     expect(words).toContain('Why move it although it is locked?');
-    expect(renderLockOverride(TEAM_CONFIG, [])).toEqual([]);
+    expect(renderLockOverride(TEAM_CONFIG, plan, [])).toEqual([]);
+  });
+  test('a drill’s question speaks of no move and no approvers', () => {
+    const blocks = renderLockOverride(TEAM_CONFIG, { ...plan, kind: 'drill', from: plan.to } as Plan, locks);
+    expect(renderAsText({ text: '', blocks })).toContain(
+      'Why go ahead although it is locked? Your answer is recorded.',
+    );
   });
   test('the dialog stays within Slack’s limits with 30 locks of 4,000 characters each', () => {
     const many = Array.from({ length: 30 }, (_, nth) => ({
@@ -67,9 +75,9 @@ describe('the dialog for a locked application', () => {
       at: '2026-11-20T23:14:00Z',
       reason: '&'.repeat(4_000),
     }));
-    const [section, input] = renderLockOverride(TEAM_CONFIG, many);
+    const [section, input] = renderLockOverride(TEAM_CONFIG, plan, many);
     expect(section?.type === 'section' ? section.text.text.length : 0).toBeLessThanOrEqual(3_000);
-    expect(renderAsText({ text: '', blocks: renderLockOverride(TEAM_CONFIG, many) })).toMatch(/and \d+ more/);
+    expect(renderAsText({ text: '', blocks: renderLockOverride(TEAM_CONFIG, plan, many) })).toMatch(/and \d+ more/);
     expect(input).toMatchObject({ type: 'input', block_id: 'override-30' });
   });
 });
