@@ -62,7 +62,7 @@ export async function measureTemplate_bytes(config: Config): Promise<number> {
     const context = { 'aws:cdk:disable-asset-staging': true };
     const { app, muster } = createMusterApp(config, { outdir, stackTraces: false, treeMetadata: false, context });
     const assembly = app.synth();
-    requireWithinTemplateLimits(assembly.stacks);
+    requireWithinTemplateLimits(assembly.stacks, config.deployment.resourcePrefix);
     return statSync(assembly.getStackArtifact(muster.artifactId).templateFullPath).size;
   } finally {
     rmSync(outdir, { recursive: true });

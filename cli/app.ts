@@ -47,7 +47,7 @@ export function appCommand(args: readonly string[]): Promise<number> {
     const config = await readConfig(values.config);
     await ensureBuilt('wire');
     const { stacks } = createApp(config).synth();
-    const limitProblems = listTemplateLimitProblems(stacks);
+    const limitProblems = listTemplateLimitProblems(stacks, config.deployment.resourcePrefix);
     for (const problem of limitProblems) printNote(`muster app: ${problem}`);
     return limitProblems.length === 0 ? 0 : 1;
   });
