@@ -144,7 +144,14 @@ function checkNonReplicaStandby(
       'nothing, if it was moved on purpose',
     );
   const cause = 'it is no read replica';
-  const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it ${formatRebuildAdvice(app.database, '/dr reprotect')}`;
+  const isStale = newest.proof === 'tag';
+  // While home's database is down, a stale one may be the last copy.
+  const isDisposable = isStale && isIntendedInStandby === false && homeInstance?.DBInstanceStatus === 'available';
+  const doubt = isStale ? 'a failback has tagged it as stale' : 'after a promote it is the writer, and must stay';
+  const advice = isDisposable
+    ? 'it is stale since the failback, so'
+    : `see /dr status first: ${doubt}. Only if users write in ${app.home},`;
+  const fix = `${advice} replace it ${formatRebuildAdvice(app.database, '/dr reprotect')}`;
   return fail(cause, `${formatDatabaseLabel(app, 'standby')} does not follow ${home}: ${cause}`, fix);
 }
 
