@@ -19,12 +19,18 @@ export function getDowntimeRange(outage: Outage): Required<Pick<Outage, 'least_s
   return { least_s, most_s };
 }
 
+/** Returns whether Muster knows only how long the outage lasted at most. Its phases then measure no downtime. */
+export function isUpperBoundOnly(outage: Outage): boolean {
+  const { least_s, most_s } = getDowntimeRange(outage);
+  return most_s !== null && (outage.bound === 'at-most' || least_s === 0);
+}
+
 /** Returns `7 to 10 min`, `at most 1 min 22 s` or `at least 5 min 58 s`. An estimate without a range gets "about". */
 export function formatDowntime(outage: Outage): string {
   const { least_s, most_s } = getDowntimeRange(outage);
   if (most_s === null) return `at least ${formatDuration(Math.floor(least_s))}`;
   if (outage.isUnseen) return 'no interruption seen';
-  if (outage.bound === 'at-most' || least_s === 0) return formatUpperBound(most_s);
+  if (isUpperBoundOnly(outage)) return formatUpperBound(most_s);
   if (outage.bound === 'seen' && least_s === most_s) return `about ${formatDuration(most_s)}`;
   return least_s < 60
     ? formatDurationRange([least_s, most_s])

@@ -199,6 +199,16 @@ describe('upper and lower bounds in reports', () => {
     expect(renderReportHtml(report)).toContain('<strong>at most 54 s</strong><span>not proven');
   });
 
+  test.each([
+    ['at-most', 0, 460, /at most 7 min 40 s\.\nThat is an upper bound.*\n\*Writes lost/],
+    ['seen', 0, 40, /at most 40 s\.\nThat is an upper bound.*\n\*Writes lost/],
+    ['at-least', 350, null, /at least 5 min 50 s\.\n\*Observed downtime by cause/],
+    ['seen', 350, 460, /5 to 8 min\.\n\*Downtime by cause/],
+  ] as const)('the summary splits only observed downtime (%s, %s to %s s)', (bound, least_s, most_s, expected) => {
+    const streams = endedPromote({}, { outage: { ...phases, bound, least_s, most_s } });
+    expect(formatReportSummary(reported(streams), streams.operation(), undefined)).toMatch(expected);
+  });
+
   test('detection time is not counted as people’s response time', () => {
     expect(formatReportSummary(reported(ended(0)), ended(0).operation(), undefined)).toContain(
       'Noticing 45 s, People 1 min,',
