@@ -9,7 +9,9 @@ import { countScreenRows } from '../../../../core/slack/messages/rows.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { PUT_FLAG } from '../../acts.ts';
+import { renderAsText } from '../../messages-text.ts';
 import {
+  endedPromote,
   NONCE,
   OPERATION_ID,
   type OperationStreams,
@@ -56,6 +58,24 @@ describe('a detached database', () => {
     const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone };
     return runningPromote().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
   };
+
+  test.each([
+    [
+      '2026-11-20T23:20:00.000Z',
+      /Until the failback:\* all clients must use the new database address west\.example\.com\./,
+    ],
+    [null, /Do this now.*nless it has it already, give the application its new database address west\.example\.com\./s],
+  ])('the ended promote asks for the address only if no test write passed (%s)', (writtenAt, expected) => {
+    const toDo = ['give the application its new database address west.example.com; the global writer endpoint is old'];
+    const operation = endedPromote({}, { toDo }).operation();
+    const data = { writtenAt, checks: 3, starting: [], unseen: [], silent: [], bounds: [] };
+    const steps = new Map(
+      [...operation.steps].map(([id, state]) => [id, id === 'verify' ? { ...state, data } : state]),
+    );
+    const text = renderAsText(renderRootMessage({ ...operation, steps }, TEAM_CONFIG, operation.ended?.at ?? ''));
+    expect(text).toMatch(expected);
+    expect(text.includes('give the application')).toBe(writtenAt === null);
+  });
 
   test('after a detach, the message asks to update the database address until verification passes', () => {
     const streams = promote(true);
