@@ -149,3 +149,19 @@ test.each<ShapeWord>(['aurora', 'no-db'])('hanging writes do not delay an armed 
   // Each call's latency is drawn anew, which shifts the request by a fraction of a second.
   expect(withWrites_ms).toBeLessThan(withoutWrites_ms + 1000);
 });
+
+test.each([
+  [['rds', 'ecs'], true],
+  [['ecs'], false],
+])('while only the APIs of %j fail, the alert and the dialog agree on staying (%s)', (services, shouldStay) =>
+  play(SHAPE, async (story) => {
+    for (const service of services) failCalls(story.world, { region: story.app.config.home, service, how: '503' });
+    await story.wait(2);
+
+    const alert = story.readSlack();
+    expect(alert).toContain('shop serves users, but part of us-east-2 fails');
+    expect(alert.includes('Open promote'), alert).toBe(!shouldStay);
+    for (const text of [alert, await story.look('promote shop')])
+      expect(text.includes('AWS APIs fail in us-east-2, but the application answers Muster'), text).toBe(shouldStay);
+  }),
+);

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
+import { known } from '../../../../core/base/observed.ts';
 import { readMessageClaims } from '../../../../core/engine/claims.ts';
-import { type Availability, collectWatchEvidence } from '../../../../core/features/watch/availability.ts';
+import {
+  type Availability,
+  buildAvailabilityChange,
+  collectWatchEvidence,
+} from '../../../../core/features/watch/availability.ts';
 import type { AvailabilityChange } from '../../../../core/features/watch/notifications.ts';
 import {
   formatGroupPagerLine,
@@ -156,4 +161,17 @@ test('an alert groups failed checks by result, ignoring their different timeouts
   expect(
     renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), { ...partlyDown, fails, works: [] })),
   ).toContain('*Failed:*\n• users: HTTP 503\n• application, RDS, ECS (web, orders): no answer\n');
+});
+
+test.each<[Availability, PlacementScene, boolean]>([
+  ['at-risk', { home: 'api-silent' }, false],
+  ['not-served', { home: 'failing' }, true],
+  ['not-served', { home: 'lost' }, true],
+])('an alert offers no promote while only AWS’s APIs fail (%s, %j)', (service, scene, isOffered) => {
+  const write = known({ isAccepted: true, detail: '' });
+  const samples = [{ placement: { ...buildPlacement(scene), ...(service === 'at-risk' && { write }) } }] as never;
+  const change = buildAvailabilityChange(getShop(), HOME, { was: 'served', service }, samples);
+  const text = renderAsText(renderWatchMessage(buildTestConfig(), 'shop', getShop(), change));
+  expect(text.includes('Open promote'), text).toBe(isOffered);
+  expect(/Do not move shop .* only if your own monitoring/.test(text), text).toBe(!isOffered);
 });
