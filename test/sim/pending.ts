@@ -62,6 +62,14 @@ export async function tamperedClick(pending: Pending, user: string, actionId: st
 
 const SLACK = { name: 'slack', region: undefined };
 
+/** Shows a person the dialog of Decline or Abort, as if they had opened it before they lost their role. */
+export async function openStopDialogWithoutRole(pending: Pending, user: string, actionId: string): Promise<void> {
+  const { views } = pending.stage.world.slack.workspace;
+  await click(pending, ANA, actionId);
+  views.open(user, views.top(ANA)?.content ?? expect.unreachable());
+  views.clear(ANA);
+}
+
 /** Fills the open dialog's fields, without waiting, and submits it. */
 export function submit(stage: Stage, user: string, fields: Readonly<Record<string, string>>): Promise<Told> {
   return toldBy(stage, user, () => stage.world.client.submit(filled(stage.world, user, fields)), CLICK_S);

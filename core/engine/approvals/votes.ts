@@ -44,8 +44,7 @@ export function evaluateVote(ballot: VotingContext, request: VoteRequest, now: s
   const rejectVote = (refusal: Refusal): VoteEvaluation => ({ accepted: false, identity, refusal });
 
   const voterResult = isStopChoice(request.choice)
-    ? // The requester may always withdraw the request.
-      checkRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
+    ? requireStopRole(config, operation, identity)
     : requireEligibleApprover(config, operation, identity, request.slackUser);
   if (!voterResult.ok) return rejectVote(voterResult.failure);
 
@@ -61,6 +60,14 @@ export function evaluateVote(ballot: VotingContext, request: VoteRequest, now: s
           checkDecliner(ballot, voterResult.value, request));
   return refusal === undefined ? { accepted: true, identity: voterResult.value } : rejectVote(refusal);
 }
+
+/** Any approver may decline or abort, and the requester may always withdraw the request. */
+export const requireStopRole = (
+  config: Config,
+  operation: Operation,
+  identity: Identity | undefined,
+): Result<Identity, Refusal> =>
+  checkRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity);
 
 function requireEligibleApprover(
   config: Config,
@@ -87,9 +94,18 @@ export const isStopChoice = (choice: VoteChoice): boolean => choice === 'decline
 const checkNotEnded = ({ application, ended, id }: Operation): Refusal | undefined =>
   ended && refuse('operation-over', { operation: id, outcome: ended.outcome, application });
 
-/** Returns why the operation can no longer be declined or aborted, or undefined if a person may still try. */
-export const checkCanStop = (operation: Operation, choice: 'decline' | 'abort'): Refusal | undefined =>
-  checkNotEnded(operation) ?? (choice === 'abort' ? checkAbort(operation) : undefined);
+/** Returns why this account cannot decline or abort the operation, or undefined if it may try. */
+export function checkCanStop(ballot: VotingContext, choice: 'decline' | 'abort', account: string): Refusal | undefined {
+  const { config, operation } = ballot;
+  const person = requireStopRole(config, operation, findIdentity(config, account));
+  if (!person.ok) return person.failure;
+
+  const refusal =
+    choice === 'abort'
+      ? (checkAbort(operation) ?? checkLateAborter(ballot, person.value))
+      : checkDecliner(ballot, person.value, { choice });
+  return checkNotEnded(operation) ?? refusal;
+}
 
 function checkAbort(operation: Operation): Refusal | undefined {
   if (operation.noReturn === undefined || isAbortOpen(operation)) return undefined;
@@ -105,7 +121,11 @@ const checkLateAborter = ({ config, operation }: VotingContext, person: Identity
   operation.noReturn && checkCanEndMove(config, operation, person.id);
 
 /** A decline that stops Muster's tries ends the rescue, as an abort does. */
-const checkDecliner = (ballot: VotingContext, person: Identity, { choice }: VoteRequest): Refusal | undefined =>
+const checkDecliner = (
+  ballot: VotingContext,
+  person: Identity,
+  { choice }: Pick<VoteRequest, 'choice'>,
+): Refusal | undefined =>
   choice === 'decline' && doesDeclineStopTries(ballot.operation) ? checkLateAborter(ballot, person) : undefined;
 
 function checkPauseDecision(

@@ -20,8 +20,9 @@ export const BYSTANDERS: Readonly<Record<string, Trouble>> = {
       const person = stage.world.person(requireBystander(stage));
       await person.click('modal:decline');
       await stage.world.clock.sleep(4_000);
-      await person.fill('reason', 'drawn by the explorer');
-      await person.submit();
+      // The dialog shows the refusal at once. A typed decline still reaches the ledger.
+      await person.dismiss();
+      await person.type(`/dr decline ${stage.app.name} drawn by the explorer`);
     },
   },
 };

@@ -4,7 +4,16 @@ import { ANA, BO, CHEN, DEE, HOME, STANDBY } from '../../../sandbox/rehearsal/ac
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import type { SlackUser } from '../../../simulator/slack/model.ts';
-import { approveBy, askedFor, click, expectOnlyRefusals, type Pending, submit, votesOf } from '../pending.ts';
+import {
+  approveBy,
+  askedFor,
+  click,
+  expectOnlyRefusals,
+  openStopDialogWithoutRole,
+  type Pending,
+  submit,
+  votesOf,
+} from '../pending.ts';
 import { actionPayload, actionRequest, expectUnchanged, typeCommand } from '../requests.ts';
 import { type Stage, setStage } from '../world.ts';
 
@@ -188,7 +197,10 @@ describe('authorisation of dialogs', () => {
   test('a listed user who is neither approver nor requester cannot decline a request', async () => {
     const { views } = pending.stage.world.slack.workspace;
     const before = votesOf(pending).length;
-    await click(pending, DEE, 'modal:decline');
+    expect((await click(pending, DEE, 'modal:decline')).all).toMatch(refusalOf('not-an-approver'));
+    expect(views.top(DEE)?.content).not.toHaveProperty('submit');
+
+    await openStopDialogWithoutRole(pending, DEE, 'modal:decline');
     for (const nth of [1, 2]) {
       await submit(pending.stage, DEE, { reason: 'I would rather not' });
       expect(views.top(DEE)?.errors['reason'], `press ${nth}`).toMatch(refusalOf('not-an-approver'));

@@ -4,7 +4,7 @@ import { describeChainFault } from '../../../core/engine/ledger/stored.ts';
 import { BO, DEE, HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { insistOnApproving, insistOnAsking, untilOver } from '../insist.ts';
-import { askedFor, click, submit } from '../pending.ts';
+import { askedFor, click, openStopDialogWithoutRole, submit } from '../pending.ts';
 import { snapshot } from '../snapshot.ts';
 import { listStreamEvents, type Stage, setStage } from '../world.ts';
 
@@ -135,7 +135,7 @@ test('a vote takes effect within 35 s if its function crashes before SendTaskSuc
   const pending = await askedFor(stage);
   await click(pending, BO, 'approve');
   // A refused stop shows how many calls a warm function makes to write a vote.
-  await click(pending, DEE, 'modal:decline');
+  await openStopDialogWithoutRole(pending, DEE, 'modal:decline');
   const seen = world.calls.length;
   await submit(stage, DEE, { reason: 'no' });
   const calls = world.calls.slice(seen).filter((call) => call.caller.name === 'muster-approve');

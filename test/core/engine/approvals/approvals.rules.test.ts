@@ -55,6 +55,8 @@ function getLastRound({ rounds }: Operation) {
 }
 const count = (operation: Operation) =>
   evaluateQuorum(createVotingContext(CONFIG, operation), getLastRound(operation), timeAt(200));
+const checkStop = (operation: Operation, choice: 'decline' | 'abort', account = 'U0CHEN') =>
+  checkCanStop(createVotingContext(CONFIG, operation), choice, account)?.code;
 function judge(operation: Operation, slackUser: string, change: Partial<VoteRequest> = {}, seconds = 200): string {
   const { round } = getLastRound(operation);
   const cast = { slackUser, choice: 'approve', round, nonce: NONCE, step: undefined, reason: undefined } as const;
@@ -154,9 +156,15 @@ describe('a vote', () => {
   test('an approver can decline a later request after the point of no return, but cannot abort', () => {
     const moved = { ...request([APPROVED, ask(2, 70)], [BO]), noReturn: NO_RETURN };
     expect(judge(moved, 'U0CHEN', { choice: 'decline' })).toBe('accepted');
-    expect([checkCanStop(moved, 'decline'), checkCanStop(moved, 'abort')?.code]).toEqual([undefined, 'past-no-return']);
+    expect([checkStop(moved, 'decline'), checkStop(moved, 'abort')]).toEqual([undefined, 'past-no-return']);
     const over = request([eventAt({ type: 'operation-ended', by: 'muster', data: { outcome: 'failed', why: '' } }, 9)]);
-    expect(checkCanStop(over, 'decline')?.code).toBe('operation-over');
+    expect(checkStop(over, 'decline')).toBe('operation-over');
+  });
+  test.each(['decline', 'abort'] as const)('the dialog to %s refuses the same people as the vote', (choice) => {
+    const accounts = ['U0ANA', 'U0CHEN', 'U0DEE', 'U0NOBODY'];
+    const codes = accounts.map((account) => checkStop(request(), choice, account) ?? 'accepted');
+    expect(codes).toEqual(['accepted', 'accepted', 'not-an-approver', 'not-listed']);
+    expect(codes).toEqual(accounts.map((account) => judge(request(), account, { choice })));
   });
 });
 
