@@ -1,3 +1,4 @@
+import { withLocalManual } from '../../client/local-manual.ts';
 import type { WorkspaceSpec } from '../../simulator/slack/model.ts';
 import { emoji } from './emoji.ts';
 import { type Html, html } from './html.ts';
@@ -14,7 +15,9 @@ const MARKUP =
   /```\n?([\s\S]*?)```|`([^`\n]+)`|<([^<>\n]+)>|(?<![\w*])\*(?=\S)([^*\n]*[^*\s])\*(?![\w*])|(?<!\w)_(?=\S)([^_\n]*[^_\s])_(?!\w)|(?<!\w)~(?=\S)([^~\n]*[^~\s])~(?!\w)|:([a-z_]+):|([⏳⏭⚠])\uFE0F?/g;
 
 /** Renders Slack's mrkdwn as HTML. See https://docs.slack.dev/messaging/formatting-message-text */
-export function mrkdwn(text: string, reader: Reader): Html {
+export function mrkdwn(sent: string, reader: Reader): Html {
+  // The page's reader is at this machine, often in a clone.
+  const text = withLocalManual(sent);
   const parts: Html[] = [];
   let at = 0;
   for (const match of text.matchAll(MARKUP)) {
