@@ -34,14 +34,17 @@ export function findWriteEndpoint({
 }: ApplicationDraft): 'cluster' | 'global' | undefined {
   const [chosen, otherDatabase] = databaseChoice.candidates;
   if (chosen?.home === undefined || otherDatabase !== undefined) return undefined;
-  if (eks !== undefined || services.items.some(({ kind }) => kind !== 'ecs')) return undefined;
+
+  // Only the variables of ECS tasks can be seen.
+  const ecsServices = listEcsServices(services.items, 'home');
+  if (eks !== undefined || ecsServices.length < services.items.length) return undefined;
 
   const { id, home } = chosen;
   const classify = (host: string) => {
     if (host.startsWith(`${id.toLowerCase()}.global-`)) return 'global' as const;
     return OWN_WRITER_PATTERN.test(host) && home.addresses.includes(host) ? ('cluster' as const) : [];
   };
-  const namedByService = listEcsServices(services.items, 'home').map(({ variables = [] }) =>
+  const namedByService = ecsServices.map(({ variables = [] }) =>
     variables.flatMap(({ addresses }) => addresses.flatMap(classify)),
   );
   const [endpoint, other] = new Set(namedByService.flat());
