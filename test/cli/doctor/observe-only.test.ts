@@ -21,8 +21,8 @@ const listFunctions = (deployed: Config | undefined) =>
   (deployed ? listStackFunctions(deployed.deployment) : []).map(({ name }) => ({ FunctionName: `muster-${name}` }));
 
 test.each([
-  ['a trial', undefined, TRIAL, 27],
-  ['a full deployment', undefined, FULL, 70],
+  ['a trial', undefined, TRIAL, 26],
+  ['a full deployment', undefined, FULL, 69],
   ['the step from one to the other', TRIAL, FULL, 43],
 ])('doctor counts the new roles of %s', async (_, deployed, config, roleCount) => {
   fakeAws({
@@ -57,7 +57,7 @@ test.each([
 test('doctor tells a trial that was not deployed again from a deployment that lost a function', () => {
   const describe = (config: Config, functions: readonly object[]) =>
     evaluateFunctions(config, TARGET.prefix, TARGET.region, functions)[0]?.what;
-  expect(describe(TRIAL, listFunctions(TRIAL))).toBe('all 20 functions are in eu-central-1');
+  expect(describe(TRIAL, listFunctions(TRIAL))).toBe('all 19 functions are in eu-central-1');
   expect(describe(FULL, listFunctions(TRIAL))).toMatch(/^muster.yaml has no deployment.observeOnly/);
   expect(describe(FULL, listFunctions(FULL).slice(1))).toMatch(/^1 of \d+ functions are missing/);
 });
