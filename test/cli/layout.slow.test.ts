@@ -135,6 +135,6 @@ describe.skipIf(!HAS_PSEUDO_TERMINAL)('the command line in a terminal', () => {
 
   test('muster status --json is one line in a terminal, without the table', async () => {
     const { lines } = await runAt(60, ['status', '--json']);
-    expect(lines.map((line) => Object.keys(JSON.parse(line)))).toEqual([['at', 'applications', 'selfTest']]);
+    expect(lines.map((line) => Object.keys(JSON.parse(line)))).toEqual([['answer', 'at', 'applications', 'selfTest']]);
   });
 });

@@ -59,11 +59,12 @@ function getSubject(rounds: readonly ApprovalRound[], index: number): RoundSubje
  */
 export function formatRounds(rounds: readonly RoundDecision[], { withTimes = false } = {}): readonly string[] {
   const isSingle = rounds.length === 1;
-  return rounds.flatMap(({ round, subject = `round ${round}`, decision, by, at, after_s }) => {
+  const clauses = rounds.flatMap(({ round, subject = `round ${round}`, decision, by, at, after_s }) => {
     if (by.length === 0)
       return isSingle ? [] : `${subject} ${decision ?? (at === null ? 'not decided' : 'not needed')}`;
 
     const timeText = withTimes && after_s != null ? ` after ${formatDuration(after_s)}` : '';
     return `${isSingle ? '' : `${subject} `}${decision} by ${by.join(', ')}${timeText}`;
   });
+  return clauses.map((clause, index) => (clause === clauses[index - 1] ? `${clause} again` : clause));
 }

@@ -285,8 +285,11 @@ async function repairInRounds(
     if (broken.size === 0) return;
     const report = formatAudit(result);
     // A denied read of grants, revisions or protections changes no verdict, but the report must still name it.
-    if ([...broken].some((action) => !/(ListGrants|ServiceRevisions|SetProtections)$/.test(action)))
-      expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
+    // With a file, only a check that never fails lists the services.
+    const isHarmless = (action: string): boolean =>
+      /(ListGrants|ServiceRevisions|SetProtections)$/.test(action) ||
+      (action === 'ecs:ListServices' && 'configFile' in source);
+    if (![...broken].every(isHarmless)) expect(result.verdict, `${[...broken]}\n${report}`).toBe('unknown');
     expect(report).not.toContain('defect');
     const named = [...broken].filter((action) => new RegExp(`${action}\\b`).test(report));
     expect(named, `${[...broken]}\n${report}`).not.toEqual([]);

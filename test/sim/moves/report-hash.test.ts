@@ -9,7 +9,7 @@ test('after home has returned, a promote’s report has its new hash, that of it
     await story.run('promote shop');
     await story.wait(0.2);
     const { id = '' } = story.listOperations().at(-1) ?? {};
-    const records = story.world.ledger().get(story.world.streams.view(id));
+    const records = story.world.ledger().get(story.world.streams.view(id)) ?? [];
     const { hash = 'none' } =
       records.map(({ event }) => event).find((event) => event.type === 'report-attached')?.data ?? {};
     expect(await story.look(`report ${id}`)).toContain(`Hash \`${hash.slice(0, 12)}\``);
