@@ -11,10 +11,12 @@ export async function checkOptionalPart(
   evaluate: (read: ReadAws) => Promise<CheckOutcome | readonly CheckOutcome[]>,
 ): Promise<readonly CheckOutcome[]> {
   const outcomes = await runCheckSafely(() => evaluate(toIsolatedReader(read)));
-  return outcomes.map((outcome) =>
-    outcome.verdict === 'pass' || (findFailedRead(outcome) === undefined && outcome.verdict !== 'unknown')
-      ? outcome
-      : // A denial can last for months, so only a missing answer keeps the earlier finding.
-        { verdict: 'pass', notChecked: subject, ...(isUnanswered(outcome) && { skippedIdPrefix: findingId }) },
-  );
+  return outcomes.map((outcome) => {
+    if (outcome.verdict === 'pass') return outcome;
+    if (findFailedRead(outcome) === undefined && outcome.verdict !== 'unknown') return outcome;
+
+    const notChecked = `${subject} (${outcome.what})`;
+    // A denial can last for months, so only a missing answer keeps the earlier finding.
+    return { verdict: 'pass', notChecked, ...(isUnanswered(outcome) && { skippedIdPrefix: findingId }) };
+  });
 }

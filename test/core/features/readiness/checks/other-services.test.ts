@@ -180,7 +180,7 @@ test.each(READ_ACTIONS)(
     const found = await run(buildContext({ mailer: WORKER }));
     for (const why of ['denied', 'nonsense', 'silent'] as const) {
       const state = await run(buildContext({}, { read: failing(action, why) }), found);
-      expect(state.notChecked).toEqual(['the other services in the cluster shop']);
+      expect(state.notChecked).toEqual([`the other services in the cluster shop (${why})`]);
       expect(listFindings(state)).toEqual(why === 'silent' ? MAILER : []);
     }
   },
