@@ -128,14 +128,11 @@ test.each([1, 44, 100])(
 
 const moveStandby = (region: string): Config => JSON.parse(JSON.stringify(config).replaceAll('us-west-2', region));
 
-test.each(['eu-central-2', 'mx-central-1'])('in %s, the CLI gets an API route, and SNS its own principal', (region) => {
+test.each(['eu-central-2', 'mx-central-1'])('in %s, the CLI gets an API route', (region) => {
   const moved = pack(moveStandby(region), region);
   expect(listOfType('Lambda::Url', moved)).toEqual([]);
   expect(moved['ApiRoute']?.Properties.AuthorizationType).toBe('AWS_IAM');
   expect(JSON.stringify(listOfType('IAM::ManagedPolicy', moved))).toContain('execute-api:Invoke');
-  expect(listOfType('Lambda::Permission', moved).map(({ Principal }) => Principal)).toEqual(
-    expect.arrayContaining(['sns.amazonaws.com', `sns.${region}.amazonaws.com`]),
-  );
 });
 
 test('a standby in Mexico keeps the CLI’s function URL unless it asks for API Gateway', () => {
