@@ -130,7 +130,7 @@ test('the CLI waits for the confirmed result of status and plan when home is los
     ['status', /shop +Down +no answer from us-east-1.*muster promote shop/s],
   ] as const) {
     const { status, out } = await play(() => person.type(command));
-    expect([status, out]).toEqual([0, expect.stringMatching(answer)]);
+    expect([status, out]).toEqual([command.startsWith('status') ? 3 : 0, expect.stringMatching(answer)]);
     expect(out).not.toMatch(/check(ing|ed) again|follows in a few seconds/i);
   }
   const { out } = await play(() => person.type('status shop', { json: true }));
