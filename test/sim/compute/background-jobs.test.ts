@@ -124,9 +124,8 @@ test('a forced plan names the unlisted queue, and the channel names it when home
     await story.wait(2);
     expect(await story.look('readiness shop')).toContain(LINE);
 
-    story.setHomeServes(true);
-    await story.wait(2);
     const returned_ms = story.now_ms();
-    await story.world.lambda.invoke(STANDBY, 'muster-readiness', {});
+    story.setHomeServes(true);
+    await story.wait(4);
     expect(story.readSlack(returned_ms)).toContain(`has left any jobs of the queue shop-jobs-a in ${HOME}`);
   }));
