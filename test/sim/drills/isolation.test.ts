@@ -122,5 +122,5 @@ test('a drill that the weekly CI workflow runs does not postpone the drill remin
   const practised = await readDrills();
   expect(practised.due > before.due).toBe(true);
   expect(await type('ci', 'drill shop weekly')).toMatchObject({ status: 0 });
-  expect(await readDrills()).toEqual(practised);
+  expect(await readDrills()).toEqual({ ...practised, passedInPipeline: expect.objectContaining({ on: before.today }) });
 });
