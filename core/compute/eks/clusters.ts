@@ -85,7 +85,7 @@ export function pickClusterConfig({ applications }: EksConfig, { account, deploy
 }
 
 /** Raise it when the driver's behaviour changes, so that `setup` offers to deploy it again. */
-const DRIVER_REVISION = 2;
+const DRIVER_REVISION = 3;
 
 /**
  * Returns the environment of a function in the stack `muster-eks`: its cluster, its verb, and a stamp that tells
