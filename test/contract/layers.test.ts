@@ -120,7 +120,7 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
   },
   'They compare the value of a trait, or the kind of a resource': {
     'core/features/armed/decide.ts': 1,
-    'core/features/status/sentence.ts': 1,
+    'core/features/status/move-facts.ts': 1,
     'lambdas/steps/clean-drill.ts': 1,
   },
   'The two kinds of data store have different fields, and no table': {

@@ -1,8 +1,8 @@
 import { mayMove } from '../../base/mode.ts';
+import { PENDING_RECHECK } from '../../engine/verdict/reasons.ts';
 import type { ApplicationStatus } from './data.ts';
 import { isAwaitingVerdict } from './headline.ts';
 import { getOfferedMove, isOutageAlerted, mayRollbackHelp } from './move-facts.ts';
-import { PENDING_RECHECK } from './sentence.ts';
 
 /** Returns whether a recheck has settled a doubt, or changed a fact. Pure. */
 export function hasStatusChanged(before: ApplicationStatus, after: ApplicationStatus): boolean {

@@ -3,16 +3,17 @@ import { withManualAdvice } from '../../base/manual-advice.ts';
 import { mayDrill, mayMove } from '../../base/mode.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
+import { formatLossShort } from '../../engine/format/loss.ts';
 import { quoteNotice } from '../../engine/format/notice.ts';
 import { formatDuration, formatSlackDateTime } from '../../engine/format/text.ts';
 import { withoutDeletionCommands } from '../../operations/follow-ups.ts';
 import { STOPS_NO_SERVICE_TEXT } from '../../plan/capacity/without-services.ts';
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
-import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';
-import { formatSituation, formatUsersLine } from './headline.ts';
+import type { ApplicationStatus, DnsAnswer, FenceStatus, PromoteStatus, ServiceStatus } from './data.ts';
+import { formatArmedStatus, formatSituation, formatUsersLine } from './headline.ts';
 import { isRefusalAdviceDue } from './health.ts';
-import { formatArmedStatus, formatMethodAndLoss, isAwayFromHome } from './sentence.ts';
+import { isAwayFromHome } from './move-facts.ts';
 import { formatLedgerStatusLines } from './status-ledger-message.ts';
 import { formatSwitches } from './switches-line.ts';
 
@@ -277,4 +278,14 @@ function formatMeasuredMoves({ runs, p50_s, p95_s }: ApplicationStatus['measured
   return runs === 1
     ? `the one move that was measured took ${formatDuration(p50_s)}`
     : `${runs} moves that were measured took ${formatDuration(p50_s)} (p50) and ${formatDuration(p95_s)} (p95)`;
+}
+
+/** Formats a move's method and data loss, such as `Switchover (planned), no data lost`. */
+function formatMethodAndLoss(
+  { method, methodTitle, loss_s, lossWhy, lossIfStillDown_s, data }: Extract<PromoteStatus, { ready: true }>,
+  database: ApplicationStatus['database'],
+): string {
+  const expectedLoss_s = loss_s === null ? unknown(lossWhy ?? '') : known(loss_s);
+  const lossText = formatLossShort({ database: { method } }, { expectedLoss_s, lossIfStillDown_s, data: data ?? [] });
+  return database === null ? lossText : `${methodTitle}, ${lossText}`;
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
 import type { Verdict } from '../../../../core/engine/verdict/reasons.ts';
+import { PENDING_RECHECK } from '../../../../core/engine/verdict/reasons.ts';
 import { createNextPlacementRecord } from '../../../../core/engine/watch/placement-history.ts';
 import { buildBoard } from '../../../../core/features/board/board.ts';
 import { formatBoardText } from '../../../../core/features/board/board-message.ts';
@@ -11,7 +12,6 @@ import { type ApplicationOverview, buildOverview } from '../../../../core/featur
 import { toStatusBoardFacts } from '../../../../core/features/status/board-facts.ts';
 import type { ApplicationStatus } from '../../../../core/features/status/data.ts';
 import { formatSituation, formatUsersLine } from '../../../../core/features/status/headline.ts';
-import { PENDING_RECHECK } from '../../../../core/features/status/sentence.ts';
 import type { FollowUp } from '../../../../core/operations/follow-ups.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { getShop, timeAt } from '../../fixture.ts';
