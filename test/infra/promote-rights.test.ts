@@ -42,7 +42,7 @@ test('a grant keeps exact names when a Deny would also block an application in `
   expect(['prod-a', 'prod-a-eu'].map(mayTag)).toEqual([false, true]);
 });
 
-test('a restart may read target health, but readiness does not demand that of an older role', () => {
+test('a restart may read target health, but readiness does not demand that', () => {
   const config = buildWith({ restartTasks: true });
   const action = 'elasticloadbalancing:DescribeTargetHealth';
   const restartGrants = listRoleGrants(config).find((grants) => grants.some(({ sid }) => sid === 'Redeploy'));

@@ -38,9 +38,9 @@ export async function askedFor(stage: Stage, reason = 'us-east-1 does not answer
 
 /** A click on a button as it was seen in `message`. */
 export function click(pending: Pending, user: string, actionId: string, message = pending.request()): Promise<Told> {
-  // Requests of earlier versions have Abort beside Decline, with the same value.
-  const isOldAbort = actionId === 'modal:abort' && !offers(actionId)(message);
-  const { blockId, element } = buttonOf(message, isOldAbort ? 'modal:decline' : actionId);
+  // A request shows Abort until its question is asked, with the same value as Decline. A slow client may still show it.
+  const isStaleAbort = actionId === 'modal:abort' && !offers(actionId)(message);
+  const { blockId, element } = buttonOf(message, isStaleAbort ? 'modal:decline' : actionId);
   const acted = { user, blockId, element: { ...element, action_id: actionId } };
   return toldBy(pending.stage, user, () => pending.stage.world.client.act(acted, message), CLICK_S);
 }

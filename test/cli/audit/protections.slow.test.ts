@@ -8,7 +8,7 @@ import { openCliWorld } from '../world.ts';
 
 removeGuardAfterEach();
 
-test('the audit fails for a protected record, and an older policy changes no verdict', async () => {
+test('the audit fails for a protected record, and a denied read changes no verdict', async () => {
   const cli = await openCliWorld(undefined, 600_000);
   onTestFinished(() => cli.close());
   stubEnvironment(cli.environment);

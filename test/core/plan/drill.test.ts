@@ -49,7 +49,7 @@ describe('/dr drill', () => {
   };
   test.each([
     ['drill shop', { application: 'shop', drill: 'rehearsal', reason: '' }],
-    ['drill shop rehearsal weekly look', { application: 'shop', drill: 'rehearsal', reason: 'weekly look' }],
+    ['drill shop rehearsal live', { application: 'shop', drill: 'rehearsal', reason: 'rehearsal live' }],
     ['drill shop live game day', { application: 'shop', drill: 'live', reason: 'game day' }],
     ['drill shop weekly look', { application: 'shop', drill: 'rehearsal', reason: 'weekly look' }],
   ])('parses the command `%s`', (typed, words) => {

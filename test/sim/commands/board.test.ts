@@ -74,7 +74,7 @@ async function play(...[config, tell, options]: Parameters<typeof tellStory>): P
 
 test('with one of two applications down, one answer has the button, also during the move', { tags: 'core' }, () =>
   play(buildFleet(2, 1), async (story) => {
-    expect(await readBoard(story, 'status 2')).toMatch(/^# Both serve users and are ready/);
+    expect(await readBoard(story)).toMatch(/^# Both serve users and are ready/);
     story.setHomeServes(false);
     await story.wait(2);
     const down = await readBoard(story);

@@ -107,7 +107,7 @@ describe('task sets', () => {
   });
 });
 
-describe('an older role in another account, which may not read target health', () => {
+describe('a role in another account, which may not read target health', () => {
   const options = {
     configure: inAnotherAccount,
     before: async ({ world }: Story): Promise<void> => {

@@ -229,7 +229,7 @@ describe('group names in commands', () => {
     expect(parse('abort all a false alarm')).toMatchObject({ running: 'all' });
     expect(parse('failback all')).toMatchObject({ application: 'all' });
     expect(parse('report all')).toMatchObject({ newestOfApp: 'all' });
-    expect(parse('status all 2')).toMatchObject({ application: 'all', page: 2 });
+    expect(parse('status all')).toMatchObject({ application: 'all' });
     expect(parse('promote alll')).toMatchObject({ sentence: expect.stringContaining('Did you mean `all`?') });
     expect(parse('promote shop all tasks fail')).toMatchObject({ application: 'shop', reason: 'all tasks fail' });
   });

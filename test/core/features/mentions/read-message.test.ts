@@ -10,7 +10,7 @@ test.each([
   ['<@U0MUSTER|muster> is Shop up?', 'status shop'],
   ['/dr status shop details', 'status shop details'],
   ['what is the status of blog, please', 'status blog'],
-  ['status all 2', 'status all 2'],
+  ['status all', 'status all'],
   ['status shpo', 'status shpo'],
   ['statsu', 'status'],
   ['help promote', 'help promote'],

@@ -8,7 +8,7 @@ import { submitPlan } from '../../../../lambdas/slack/commands/submit-plan.ts';
 import type { RequestContext } from '../../../../lambdas/slack/context.ts';
 import type { SubmissionPayload } from '../../../../lambdas/slack/slack-payloads.ts';
 import { refusalOf } from '../../../../sandbox/rehearsal/refused.ts';
-import { buildTestConfig, listRequestEvents, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
+import { buildTestConfig, listRequestEvents, NONCE, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
 import { fakeAws, listInputs } from '../../aws.ts';
 import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 import { FORCED_PROMOTE, operationEnded } from '../../reconciler/operations.ts';
@@ -26,8 +26,9 @@ beforeEach(() => {
   now_s = 60;
   ledger = createMemoryLedger({ now: () => timeAt(now_s) });
   [channel, told] = [[], []];
-  for (const { event } of listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts).slice(0, 1))
-    ledger.put(ledger.op(OPERATION_ID), event);
+  for (const { event } of listRequestEvents(FORCED_PROMOTE.plan, FORCED_PROMOTE.facts))
+    if (event.type === 'operation-drafted')
+      ledger.put(ledger.op(OPERATION_ID), { ...event, data: { ...event.data, nonce: NONCE } });
 });
 
 const slack = {
@@ -68,7 +69,7 @@ async function submits(values: object = {}) {
   const payload = {
     kind: 'submission',
     user: 'U0ANA',
-    ids: { operation: OPERATION_ID, shown: 0 },
+    ids: { operation: OPERATION_ID, draftNonce: NONCE, shown: 0 },
     values: { region: 'us-west-2', reason: 'home is gone', ...values },
   } as unknown as SubmissionPayload;
   const answer = await submitPlan(context(), spec as never, payload, Date.parse(timeAt(now_s)), loadGroupVoteModal);
