@@ -1,4 +1,4 @@
-/** The check verdicts that readiness stores, mapped to the names that doctor and drills use in their released output. */
+/** The check verdicts that readiness stores, mapped to the names that doctor and drills use in their output. */
 export const VERDICTS = {
   pass: { doctor: 'ok', drill: 'pass' },
   warn: { doctor: 'warn', drill: 'warn' },

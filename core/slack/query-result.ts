@@ -35,7 +35,7 @@ export interface QueryResult<Data extends object = object> {
 /** Whole lines of mrkdwn, or a table of plain text whose first row has the headings. */
 export type AnswerPart = string | { readonly rows: readonly (readonly string[])[] };
 
-/** Returns the parts as mrkdwn, for an older command line, which cannot lay out a table. */
+/** Returns the parts as mrkdwn, for the answer's `text`. */
 export const formatAnswerParts = (parts: readonly AnswerPart[]): string =>
   parts
     .flatMap((part) => (typeof part === 'string' ? part : part.rows.map((row) => escapeEntities(row.join(' | ')))))

@@ -84,7 +84,7 @@ export const recordProtectionsCheck: ReadinessCheck = {
   why: 'Route 53 refuses to change a protected record. A move that needs it pauses, possibly after it has stopped the old region.',
   run: (context) =>
     checkEach(listChangedRecords(context.app), (changed) =>
-      // Older policies lack this read. Other checks report a zone that is missing or does not answer.
+      // A company's policy may deny this read. Other checks report a zone that is missing or does not answer.
       checkRecord(context, changed).catch((error: unknown): CheckOutcome => {
         if (!isReadError(error)) throw error;
         return {

@@ -28,7 +28,7 @@ const listPairs = ({ app, isDiscovered }: CheckContext) => (isDiscovered ? [] : 
 
 const isBucketName = (name: string): boolean => isBucketVariable(name) && /bucket/i.test(name);
 
-/** An older driver of EKS blanks most names of buckets. */
+/** A driver may blank the values of variables. */
 const listBlankBuckets = (containers: readonly Container[]): readonly string[] =>
   containers.flatMap(({ environment }) =>
     environment.flatMap(({ name, value }) => (value === '' && isBucketName(name) ? name : [])),
