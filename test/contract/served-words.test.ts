@@ -42,7 +42,7 @@ const countClaims = (text: string): number =>
     ({ index }) => !NO_CLAIM.test(text.slice(Math.max(0, index - 80), index).replace(/\$\{[^}]*\}/g, 'X')),
   ).length;
 
-test('good news about users takes its words from getServedWords', () => {
+test('good news about users takes its words from getAvailabilityWording', () => {
   const counts = listSources()
     .filter(({ path }) => VIEWS.test(path) && path !== WORDS_FILE)
     .map(({ path, text }) => [path, countClaims(stripComments(text))] as const)

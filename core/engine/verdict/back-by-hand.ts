@@ -12,7 +12,7 @@ export const BACK_BY_HAND_TEXT = 'it is back home without a failback';
  * Returns why an application that is back by hand is not known to be ready. The flag, the pin and the workers may be as
  * the promote left them, so the hourly checks cannot prove the next one.
  */
-export function judgeReturn(
+export function listBackByHandReasons(
   app: ApplicationConfig,
   newestFirst: readonly Operation[],
   placement: Placement | undefined,

@@ -1,5 +1,5 @@
 import { mayMove } from '../../base/mode.ts';
-import { areWritesUnwatched, pickServedWords } from '../../plan/untried-writes.ts';
+import { areWritesUnwatched, pickAvailabilityWording } from '../../plan/untried-writes.ts';
 import type { BoardEntry } from './entry.ts';
 import { type BoardState, isQuiet } from './states.ts';
 
@@ -38,7 +38,7 @@ export function formatBoardVerdict(entries: readonly BoardEntry[], groupName: st
   }
 
   const isReady = runningCount === 0 && entries.every(({ app }) => mayMove(app));
-  const { serve, serves } = pickServedWords(entries.some(({ app }) => areWritesUnwatched(app)));
+  const { serve, serves } = pickAvailabilityWording(entries.some(({ app }) => areWritesUnwatched(app)));
   if (total === 1)
     return `${prefix}${entries[0]?.application} ${serves}${openCount > 0 ? ', but needs a look' : isReady ? ' and is ready' : ''}`;
   const served = `${prefix}${total === 2 ? 'Both' : `All ${total}`} ${serve}`;

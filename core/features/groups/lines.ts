@@ -21,7 +21,7 @@ import type { PlanChoice } from '../../engine/ledger/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { ROLLBACK_ADVICE } from '../../plan/placement/rollback-advice.ts';
 import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
-import { areWritesUntried, pickServedWords } from '../../plan/untried-writes.ts';
+import { areWritesUntried, pickAvailabilityWording } from '../../plan/untried-writes.ts';
 import { formatDecisionWarnings, listCutWarnings, WHOLE_WARNINGS_HEADING } from '../../slack/messages/decision.ts';
 import { listCurrentRollbackAdvice } from '../../slack/messages/partial-outage.ts';
 import { formatPlainSummary } from '../../slack/messages/root.ts';
@@ -66,7 +66,8 @@ export function listStageLines(members: readonly Operation[]): readonly string[]
 export const hasMemberRecovered = (member: Operation): boolean =>
   findHomeRecovery(withPendingPlan(member)) !== undefined;
 
-const formatRecoveredLabel = (isUntried: boolean): string => `:warning: *${pickServedWords(isUntried).serving} again:*`;
+const formatRecoveredLabel = (isUntried: boolean): string =>
+  `:warning: *${pickAvailabilityWording(isUntried).serving} again:*`;
 
 export const RECOVERED_LABELS: readonly string[] = [false, true].map(formatRecoveredLabel);
 

@@ -8,7 +8,7 @@ import { areChecksMixed, getChecks } from '../../plan/health/checks.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { canWriteIfRoutedTo, getRegionPlacement } from '../../plan/placement/placement.ts';
 import { listRegionProbes } from '../../plan/placement/users.ts';
-import { getServedWords } from '../../plan/untried-writes.ts';
+import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 
 /** One of two serving regions fails, and the other could take its users. */
 export interface FailingRegion {
@@ -75,7 +75,8 @@ export function formatFailingRegion(
   { region, otherRegion, isServing, capacity }: FailingRegion,
   sinceText: string,
 ): string {
-  if (isServing) return `*${name} ${getServedWords(app).serves}, but part of ${region} fails* since ${sinceText}.`;
+  if (isServing)
+    return `*${name} ${getAvailabilityWording(app).serves}, but part of ${region} fails* since ${sinceText}.`;
   const capacityText =
     capacity === undefined
       ? `${otherRegion} works.`

@@ -5,7 +5,7 @@ import type { Placement } from '../../plan/placement/placement.ts';
 import { isMove } from '../../plan/plan.ts';
 
 /** The writer's region at its last change, and when the watch saw that. */
-export interface SeenWriter {
+export interface WriterObservation {
   readonly region: string;
   /** The region of a second database that took writes then. */
   readonly oldRegion?: string;
@@ -17,7 +17,11 @@ export const isChangingDatabases = (operation: Operation): boolean =>
   isMoveUnderWay(operation) || (operation.ended === undefined && operation.steps.has('recreate-home'));
 
 /** Returns whether the region's database has become a writer since `seen`, and no move of Muster has made it one. Pure. */
-export function isWriterMovedByHand(newestFirst: readonly Operation[], region: string, seen: SeenWriter): boolean {
+export function isWriterMovedByHand(
+  newestFirst: readonly Operation[],
+  region: string,
+  seen: WriterObservation,
+): boolean {
   if (region === seen.region || region === seen.oldRegion) return false;
   return !newestFirst.some(({ plan, steps }) => {
     const step = steps.get('promote-database');

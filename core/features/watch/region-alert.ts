@@ -19,7 +19,7 @@ import {
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { toMessage } from '../../engine/format/message.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
-import { getServedWords } from '../../plan/untried-writes.ts';
+import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 import { withPageFailure } from '../../slack/messages/page-failure.ts';
 import { getAlertAdvice, listAdviceLines } from './advice.ts';
 import { type AlertMember, type AlertRef, getFailingRegion } from './alert-members.ts';
@@ -145,7 +145,7 @@ function formatState({ app, event }: AlertMember): string {
   if (movedTo !== undefined) return `Moved to ${movedTo}`;
   if (event.idleStandby !== undefined && !isOutageUpdate(event))
     return 'Users are in the standby, which lacks capacity';
-  const { healthyLabel, serving } = getServedWords(app);
+  const { healthyLabel, serving } = getAvailabilityWording(app);
   if (service === 'served' && event.isDataDisputed && !users?.isNameClosed) return serving;
   if (service === 'served') return users?.isNameClosed ? 'No more fault seen' : `${healthyLabel} again`;
   if (isAboutRights(event)) return 'Muster lacks rights';

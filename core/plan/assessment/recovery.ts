@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Topology } from '../placement/topology.ts';
 import { isMoveFromHome, type PlanFacts, type PlanWithFacts } from '../plan.ts';
-import { getServedWords } from '../untried-writes.ts';
+import { getAvailabilityWording } from '../untried-writes.ts';
 import { NO_FINDINGS, type WatchFindings } from './watch-findings.ts';
 
 /** Returns the evidence that home works, as a clause, or undefined if it does not work. Its APIs may still fail. */
@@ -14,7 +14,7 @@ export function describeRecovery(
 
   const isHomeUsed = users?.regions.includes(home) === true;
   if (isHomeUsed && users.canWrite === 'all')
-    return `${home} ${users.writeWarning === undefined ? getServedWords(app).serves : 'passes its checks'} again`;
+    return `${home} ${users.writeWarning === undefined ? getAvailabilityWording(app).serves : 'passes its checks'} again`;
   // An open alert turns a check that passed into `unknown`, and keeps its regions (watch-findings.ts).
   return verdict === 'healthy' || (isHomeUsed && users.canWrite === 'unknown')
     ? `${home} passes its checks again`

@@ -2,7 +2,7 @@ import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { listUserObservations } from '../../engine/users.ts';
-import { getServedWords } from '../../plan/untried-writes.ts';
+import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 import { isWritingToOldDatabase } from '../../steps/verify/detached-database.ts';
 import { needsOwnMessage } from './own-message.ts';
 import { describeRemainingOutage, describeUsers, type UsersStatement } from './users.ts';
@@ -22,6 +22,6 @@ export function describeUsersAtEnd(operation: Operation): UsersStatement | undef
     return { ...statement, claims: {} };
   const place = users.regions.length === 0 ? '' : ` in ${users.regions.join(' and ')}`;
   const time = formatSlackTime(new Date(users.at_s * 1000).toISOString());
-  const { usersWere } = getServedWords(getApprovedApp(operation));
+  const { usersWere } = getAvailabilityWording(getApprovedApp(operation));
   return { sentence: `${usersWere}${place} at ${time}.`, claims: {} };
 }

@@ -9,7 +9,7 @@ import { isTargetHealth } from '../../plan/health/closed.ts';
 import { countUserChecks } from '../../plan/health/count-checks.ts';
 import { getRegionPlacement, type Placement } from '../../plan/placement/placement.ts';
 import { areUsersDown } from '../../plan/placement/user-state.ts';
-import { getServedWords } from '../../plan/untried-writes.ts';
+import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 
 /** This soon after its approval, a move ignores a recovery that is incomplete, or that has a question of its own. */
 const FRESH_APPROVAL_S = 60;
@@ -38,7 +38,7 @@ export function findRecoveryObjection(move: Operation, { earlier, placement }: E
   const state = steps.get('fence')?.acts.length
     ? `${plan.from} has recovered, but Muster has stopped its workers`
     : `${plan.from} has recovered and passes every check`;
-  return `${getServedWords(getApprovedApp(move)).usersAre} again: ${state}. Abort, unless you still want to leave it`;
+  return `${getAvailabilityWording(getApprovedApp(move)).usersAre} again: ${state}. Abort, unless you still want to leave it`;
 }
 
 function doAllChecksPass(placement: Placement, region: string): boolean {

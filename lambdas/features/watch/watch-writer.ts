@@ -3,7 +3,7 @@ import {
   formatMovedWriter,
   isChangingDatabases,
   isWriterMovedByHand,
-  type SeenWriter,
+  type WriterObservation,
 } from '../../../core/features/watch/moved-writer.ts';
 import { getWriterRegion } from '../../../core/steps/guard.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -13,7 +13,7 @@ import type { WatchTarget } from './watch-target.ts';
 declare module '../../../core/engine/ledger/ledger.ts' {
   interface EventData {
     /** The writer has changed its region, and people know of it. Stored in its own `watch#` stream. */
-    'writer-seen': SeenWriter;
+    'writer-seen': WriterObservation;
   }
 }
 
@@ -30,7 +30,7 @@ export async function watchWriter(
 
   const stream = ledger.watch(`${name}/writer`);
   const event = (await ledger.readNewest(stream, 1))[0]?.event;
-  const seen: SeenWriter = event?.type === 'writer-seen' ? event.data : { region: app.home, at: '' };
+  const seen: WriterObservation = event?.type === 'writer-seen' ? event.data : { region: app.home, at: '' };
   if (region === seen.region && oldRegion === seen.oldRegion) return;
 
   const { operations } = await loadOperationsBackTo(ledger, name);

@@ -4,7 +4,7 @@ import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
 import type { Note } from '../../../core/engine/runner/notes.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { formatClosedName } from '../../../core/plan/health/closed.ts';
-import { getServedWords } from '../../../core/plan/untried-writes.ts';
+import { getAvailabilityWording } from '../../../core/plan/untried-writes.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';
 import { findExperimentId, findIsolationFailure } from '../../../core/steps/isolate/result.ts';
 import { readAlarms } from '../../aws/alarms.ts';
@@ -168,6 +168,6 @@ function decideExperiment(
     return finish('stopped', `users failed, and ${summary}. They met this: ${failureText}`);
   if (status !== 'completed') return finish(status === 'stopped' ? 'stopped' : 'not-measured', summary);
   return hasNote(context, 'checks-pass') && isWithinGrace
-    ? finish('passed', `${getServedWords(context.app).usersWere.toLowerCase()}, and ${summary}`)
+    ? finish('passed', `${getAvailabilityWording(context.app).usersWere.toLowerCase()}, and ${summary}`)
     : finish('not-measured', `Muster did not follow all of it, and ${summary}`);
 }

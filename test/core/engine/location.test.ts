@@ -4,7 +4,7 @@ import { hasYetToComeHome } from '../../../core/engine/groups/earlier-waves.ts';
 import { findFenceHolder, findIntendedRegion } from '../../../core/engine/intent.ts';
 import { type Location, locateApplication } from '../../../core/engine/location.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { judgeReturn } from '../../../core/engine/verdict/back-by-hand.ts';
+import { listBackByHandReasons } from '../../../core/engine/verdict/back-by-hand.ts';
 import { explainStandingHold } from '../../../core/features/armed/decide.ts';
 import { getWatchContext } from '../../../core/features/watch/watch-context.ts';
 import { describeExternalMove } from '../../../core/reconciler/divergence.ts';
@@ -103,7 +103,7 @@ test('a later wave waits for an application whose record was set back, but not f
 
 test('the verdict has one reason for a return by hand, which names the failback unless home fails', () => {
   const listFixes = (scene: PlacementScene) =>
-    judgeReturn(SHOP, [PROMOTES.reported], observe(scene)).map(({ fix }) => fix);
+    listBackByHandReasons(SHOP, [PROMOTES.reported], observe(scene)).map(({ fix }) => fix);
   expect(listFixes({})).toEqual([expect.stringContaining('/dr failback shop')]);
   expect(listFixes({ home: 'lost' })).toEqual([expect.not.stringContaining('failback')]);
   expect(listFixes({ writer: STANDBY })).toEqual([]);
