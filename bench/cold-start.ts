@@ -111,7 +111,6 @@ function environment(port: number): NodeJS.ProcessEnv {
     AWS_REGION: 'eu-central-1',
     AWS_ACCESS_KEY_ID: 'AKIDBENCH',
     AWS_SECRET_ACCESS_KEY: 'bench',
-    MUSTER_PREFIX: 'muster',
     MUSTER_SIGNING_SECRET_ID: SIGNING_ID,
     MUSTER_BOT_TOKEN_ID: 'muster/slack-bot-token',
     MUSTER_SELF_TEST_KEY_ID: 'muster/self-test-key',

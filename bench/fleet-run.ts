@@ -1,6 +1,6 @@
 import { loadArtifacts } from '../cli/artifacts.ts';
 import type { Config } from '../core/base/config/schema.ts';
-import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
+import { getDeployedFunctionName } from '../core/base/names.ts';
 import type { LedgerEvent } from '../core/engine/ledger/ledger.ts';
 import type { RecordedPlacement } from '../core/engine/watch/placement-history.ts';
 import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
@@ -98,7 +98,7 @@ function isFullyObserved({ data }: LedgerEvent): boolean {
 /** Returns the functions that have begun a run since then. A run that has not ended counts with its time so far. */
 function measureFunctions({ calls, lambda, clock }: World, since_ms: number): readonly FunctionLoad[] {
   return MAIN_FUNCTIONS.flatMap(({ name, timeout_s }) => {
-    const deployedName = getDeployedFunctionName(DEFAULT_PREFIX, name);
+    const deployedName = getDeployedFunctionName(name);
     const lines = lambda.logs.filter(({ functionName, at_ms }) => functionName === deployedName && at_ms >= since_ms);
     const listTimes = (word: string) =>
       new Map(

@@ -28,7 +28,7 @@ export async function handler(event: UrlEvent): Promise<{ statusCode: number; bo
   const expected = Buffer.from(`v0=${hmac(secret, `v0:${timestamp}:${event.body}`).toString('hex')}`);
   const given = Buffer.from(event.headers['x-slack-signature'] ?? '');
   if (given.length !== expected.length || !timingSafeEqual(given, expected)) return { statusCode: 401, body: '' };
-  const path = `/2015-03-31/functions/${variable('MUSTER_PREFIX')}-command/invocations`;
+  const path = '/2015-03-31/functions/muster-command/invocations';
   await signed('lambda', path, { 'x-amz-invocation-type': 'Event' }, JSON.stringify({ body: event.body }));
   return { statusCode: 200, body: '' };
 }

@@ -15,7 +15,7 @@ async function start(): Promise<ReturnType<AwsLambdaReceiver['toHandler']>> {
   const receiver = new AwsLambdaReceiver({ signingSecret });
   const app = new App({ receiver, authorize: async () => ({ botToken }) });
   app.command('/dr', async ({ ack, body }) => {
-    const FunctionName = `${process.env['MUSTER_PREFIX']}-command`;
+    const FunctionName = 'muster-command';
     await lambda.send(new InvokeCommand({ FunctionName, InvocationType: 'Event', Payload: JSON.stringify(body) }));
     await ack();
   });

@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
-# Verifies one stream of Muster's ledger without Muster's code: bash verify-stream.sh 'op#us-west-2#<operation>' [muster]
+# Verifies one stream of Muster's ledger without Muster's code: bash verify-stream.sh 'op#us-west-2#<operation>'
 # The stream is whole if each event prints True and nothing else is printed. Its newest events may still be missing: docs/reference/ledger.md,
 # section "Ledger verification". Needs Node, the AWS command line, and the rights that the section names.
 set -euo pipefail
 shopt -s nullglob
 export STREAM=$1
-PREFIX=${2:-muster}
 REGION=$(cut -d '#' -f 2 <<<"$STREAM")
 cd "$(mktemp -d)"
 
-aws dynamodb query --region "$REGION" --table-name "$PREFIX-ledger" --consistent-read \
+aws dynamodb query --region "$REGION" --table-name muster-ledger --consistent-read \
   --key-condition-expression '#s = :s' --expression-attribute-names '{"#s":"stream"}' \
   --expression-attribute-values "{\":s\":{\"S\":\"$STREAM\"}}" \
   --query 'Items[].[seq.N,mac.S,body.S]' --output json >stream.json
@@ -32,6 +31,6 @@ node -e '
 
 for digest in digest.*; do
   seq=${digest#digest.}
-  aws kms verify-mac --region "$REGION" --key-id "alias/$PREFIX-ledger" --mac-algorithm HMAC_SHA_256 \
+  aws kms verify-mac --region "$REGION" --key-id alias/muster-ledger --mac-algorithm HMAC_SHA_256 \
     --message "fileb://digest.$seq" --mac "fileb://mac.$seq" --query MacValid --output text || echo "FORGED $seq"
 done

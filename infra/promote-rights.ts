@@ -2,7 +2,6 @@ import { splitIntoChunks } from '../core/base/chunks.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { groupBy } from '../core/base/group-by.ts';
 import { mayMove } from '../core/base/mode.ts';
-import { PLACEHOLDERS } from '../core/base/placeholders.ts';
 import type { NeededRight } from '../core/checks/needed-right.ts';
 import { listEksClusters } from '../core/compute/eks/clusters.ts';
 import { getEksFunctions, getEksRoleName, getEksStackId } from '../core/compute/eks/names.ts';
@@ -124,7 +123,7 @@ export function listPromoteRights(config: Config): readonly NeededRight[] {
   const needs = Object.entries(config.applications).flatMap(([appName, app]) => {
     if (!mayMove(app)) return [];
     const alone = { ...config, deployment: settings, applications: { [appName]: app } };
-    const deployment = createDeploymentTarget(alone, PLACEHOLDERS.prefix);
+    const deployment = createDeploymentTarget(alone);
     const account = app.account?.id ?? null;
     const ofPromote = listRoleGrants(deployment, account);
     const roles = [...ofPromote, ...listFailbackGrants(deployment, account, ofPromote)];

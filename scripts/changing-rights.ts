@@ -15,7 +15,7 @@ interface Change {
 
 const listChanges = (config: Config): readonly Change[] =>
   MAIN_FUNCTIONS.flatMap(({ name: role }) =>
-    getApplicationGrants(role, createDeploymentTarget(config, 'muster'))
+    getApplicationGrants(role, createDeploymentTarget(config))
       .flatMap(listChangingActions)
       .map((action) => ({ role, action })),
   );

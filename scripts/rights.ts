@@ -58,7 +58,7 @@ function referToEarlierReason(text: string, index: number, lines: readonly strin
 
 /** Returns the rights of each function for the example `muster.yaml`, as one page that a review can read. */
 export function rightsPage(): string {
-  const deployment = createDeploymentTarget(loadConfigFile(file('muster.yaml')), 'muster');
+  const deployment = createDeploymentTarget(loadConfigFile(file('muster.yaml')));
   const sections = MAIN_FUNCTIONS.map((spec): Section => {
     const name = `muster-${spec.name}`;
     return {

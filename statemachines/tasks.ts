@@ -73,7 +73,7 @@ const APPROVAL_RETRY = [
 
 interface TaskOptions {
   readonly comment: string;
-  /** The function's name without the deployment's prefix. */
+  /** The function's name without the prefix. */
   readonly functionName: string;
   readonly timeout_s: number;
   readonly stepId: string;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { buildSync } from 'esbuild';
-import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { embedConfigInBundle, readBuiltBundle } from '../../infra/bundles.ts';
 import type { World } from '../../sandbox/world/world.ts';
@@ -58,9 +58,7 @@ export class Rig implements ProcessHost {
   /** From now on, the selected functions start as real processes. */
   useProcesses(isSelected: (name: string) => boolean): void {
     this.world.lambda.createEnvironment = (options) => {
-      const spec = MAIN_FUNCTIONS.find(
-        ({ name }) => getDeployedFunctionName(DEFAULT_PREFIX, name) === options.functionName,
-      );
+      const spec = MAIN_FUNCTIONS.find(({ name }) => getDeployedFunctionName(name) === options.functionName);
       if (spec === undefined || !isSelected(spec.name)) return undefined;
       const path = join(this.folder, `${spec.bundle}.cjs`);
       if (!existsSync(path)) writeFileSync(path, embedConfigInBundle(readBuiltBundle(spec.bundle), this.world.config));

@@ -1,4 +1,4 @@
-import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import type { RecordedPlacement } from '../../core/engine/watch/placement-history.ts';
 import { getRegionPlacement, type RegionPlacement } from '../../core/plan/placement/placement.ts';
 import { ANA, approve, askForPromote, BO } from '../../sandbox/rehearsal/actions.ts';
@@ -33,7 +33,7 @@ async function playOutage(rig: Rig): Promise<StoryResult> {
   await waitUntil(world, () => MINUTELY_FUNCTIONS.every(isWarm));
   const lost_ms = clock.now_ms();
   const quietRuns = [...runs];
-  lambda.find(FLEET_STANDBY, getDeployedFunctionName(DEFAULT_PREFIX, 'watch'))?.coolDown();
+  lambda.find(FLEET_STANDBY, getDeployedFunctionName('watch'))?.coolDown();
   rig.lose(FLEET_HOME);
   const listLaterRuns = (name: string): readonly Run[] =>
     runs.filter((run) => run.name === name && run.start_ms >= lost_ms);
@@ -135,7 +135,7 @@ async function playReadiness(rig: Rig): Promise<StoryResult> {
   rig.useProcesses((name) => name === 'readiness');
   await addUnrelatedRecords(world, FLEET_ZONE_ID, UNRELATED_RECORDS);
   addForeignServices(world);
-  const functionName = getDeployedFunctionName(DEFAULT_PREFIX, 'readiness');
+  const functionName = getDeployedFunctionName('readiness');
   await world.lambda.invoke(FLEET_STANDBY, functionName, {});
   const missing = world.applications.filter(({ name }) => !world.ledger().has(world.streams.ready(name)));
   return {

@@ -1,3 +1,4 @@
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { VERSION } from '../../core/base/version.ts';
 import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import { runDoctor } from '../doctor/doctor.ts';
@@ -15,7 +16,6 @@ import { parseVersion } from './version.ts';
 
 export interface DebugOptions extends OperationChoice {
   readonly file: string;
-  readonly prefix: string;
   /** Overrules the region in muster.yaml. */
   readonly region: string | undefined;
 }
@@ -35,8 +35,8 @@ export async function collectParts(options: DebugOptions, progress: Progress) {
   const noRegion: Unread = { notRead: UNREAD_CAUSES.noRegion };
 
   // The part with the functions' logs reports a failure of this call.
-  const functions = region === undefined ? [] : await listDeployedFunctions(region, options.prefix).catch(() => []);
-  const deployed = parseVersion(findDeployedVersion(functions, options.prefix) ?? '');
+  const functions = region === undefined ? [] : await listDeployedFunctions(region).catch(() => []);
+  const deployed = parseVersion(findDeployedVersion(functions) ?? '');
 
   return {
     format: 1,
@@ -60,9 +60,9 @@ async function readDeployment(
   applications: readonly string[],
   progress: Progress,
 ) {
-  const { prefix, region, since } = options;
+  const { region, since } = options;
   const now_ms = Date.now();
-  const reader = createLedgerReader(options);
+  const reader = createLedgerReader(region);
   const open = () => openLedger(reader, region, applications, now_ms);
 
   const operations = await readPart(progress, 'the operations', 'dynamodb:Query', async () =>
@@ -74,23 +74,23 @@ async function readDeployment(
   reader.close();
 
   const failedCalls = await readPart(progress, "the functions' logs", 'lambda:ListFunctions', async () => {
-    const deployed = await listDeployedFunctions(region, prefix);
-    const functions = deployed.map(({ FunctionName = '' }) => FunctionName.slice(prefix.length + 1));
+    const deployed = await listDeployedFunctions(region);
+    const functions = deployed.map(({ FunctionName = '' }) => FunctionName.slice(NAME_PREFIX.length + 1));
     if (functions.length === 0) return { notRead: UNREAD_CAUSES.notDeployed };
 
     const wanted_ms = since === undefined ? now_ms - DEFAULT_LOG_DAYS * DAY_MS : Date.parse(since);
     const since_ms = Math.max(wanted_ms, now_ms - MAX_LOG_DAYS * DAY_MS);
-    const search = { prefix, region, functions, since_ms, now_ms, limit_ms: LOG_SEARCH_LIMIT_MS };
+    const search = { region, functions, since_ms, now_ms, limit_ms: LOG_SEARCH_LIMIT_MS };
     return readFailedCalls(search, progress.update);
   });
   return { operations, readiness, failedCalls };
 }
 
-async function readDoctor({ file, prefix }: DebugOptions, { result, applications }: ConfigFile, progress: Progress) {
+async function readDoctor({ file }: DebugOptions, { result, applications }: ConfigFile, progress: Progress) {
   if (result === undefined) return { notRead: UNREAD_CAUSES.noConfig };
   if (!result.ok) return { notRead: UNREAD_CAUSES.invalidConfig };
   return readPart(progress, "doctor's checks", undefined, async () =>
-    summarizeDoctor(await runDoctor(result, file, prefix), applications),
+    summarizeDoctor(await runDoctor(result, file), applications),
   );
 }
 

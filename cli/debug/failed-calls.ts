@@ -10,7 +10,6 @@ import { formatCall, getActionOfCall } from './aws-names.ts';
 import { describeUnread, UNREAD_CAUSES, type Unread } from './unread.ts';
 
 export interface LogSearch {
-  readonly prefix: string;
   readonly region: string;
   /** The deployed functions, without the prefix. */
   readonly functions: readonly string[];
@@ -35,7 +34,7 @@ const toFunctionKind = (name: string): string | undefined =>
 
 /** Returns each kind of failed call that the functions have logged, and the logs that could not be read to the end. */
 export async function readFailedCalls(search: LogSearch, onProgress: (text: string) => void) {
-  const { prefix, region, functions, since_ms, now_ms, limit_ms } = search;
+  const { region, functions, since_ms, now_ms, limit_ms } = search;
   const logs = new CloudWatchLogsClient(createCliClientConfig(region));
   const abortSignal = AbortSignal.timeout(limit_ms);
   const tally = new CallTally(now_ms);
@@ -45,7 +44,7 @@ export async function readFailedCalls(search: LogSearch, onProgress: (text: stri
   const queue: Page[] = functions.map((name) => ({ name }));
   const readPage = async ({ name, nextToken }: Page): Promise<void> => {
     const input = {
-      logGroupName: getLogGroupName(prefix, name),
+      logGroupName: getLogGroupName(name),
       filterPattern: `"${FAILED_CALL_PHRASE}"`,
       startTime: since_ms,
       ...(nextToken === undefined ? { startFromHead: false } : { nextToken }),

@@ -4,6 +4,7 @@ import { filterConfigByAccount } from '../../core/base/access.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { GATEWAY_URL_VARIABLE } from '../../core/base/endpoint-gateway.ts';
 import { APPLICATION_CHANGING_KINDS } from '../../core/base/kinds.ts';
+import { getDeployedFunctionName, NAME_PREFIX } from '../../core/base/names.ts';
 import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
 import { listStackFunctions } from '../../core/operations/deployed.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
@@ -12,13 +13,7 @@ import { listOperationsSince } from '../../lambdas/aws/executions.ts';
 import type { Environment } from '../../lambdas/base/environment.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { isMusterAccount } from './applications.ts';
-import {
-  type DeploymentTarget,
-  findReceiver,
-  getDeployedNames,
-  listDeployedFunctions,
-  toEnvironment,
-} from './deployment-target.ts';
+import { type DeploymentTarget, findReceiver, listDeployedFunctions, toEnvironment } from './deployment-target.ts';
 import { bad, collectFindings, type DoctorFinding, notice, skipped, warn } from './finding.ts';
 
 const AREA = 'deployment';
@@ -43,15 +38,15 @@ async function checkReceiver(
   account: string,
   target: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> {
-  const { prefix, region } = target;
+  const { region } = target;
   let functions: readonly FunctionConfiguration[];
   try {
-    functions = await listDeployedFunctions(region, prefix);
+    functions = await listDeployedFunctions(region);
   } catch (error) {
     return [describeUnread('the deployed rolePath and entrance', 'lambda:ListFunctions', error)];
   }
 
-  const receiver = findReceiver(functions, prefix);
+  const receiver = findReceiver(functions);
   const variables = receiver?.Environment?.Variables;
   const replacement = findReplacement(config, region, variables ?? {});
   if (replacement !== undefined)
@@ -92,7 +87,7 @@ async function checkDeletedSteps(
 ): Promise<readonly DoctorFinding[]> {
   const kept = listStackFunctions(deployment);
   const deletedNames = MAIN_FUNCTIONS.filter((spec) => !kept.includes(spec)).map(({ name }) =>
-    getDeployedNames(environment.prefix).getFunctionName(name),
+    getDeployedFunctionName(name),
   );
   const deleted = functions.filter(({ FunctionName = '' }) => deletedNames.includes(FunctionName));
   if (deleted.length === 0) return [];
@@ -113,9 +108,9 @@ async function checkDeletedSteps(
 async function checkFlagBucketId(
   bucket: string,
   index: number,
-  { prefix, region }: DeploymentTarget,
+  { region }: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> {
-  const stackName = `${prefix}-stop`;
+  const stackName = `${NAME_PREFIX}-stop`;
   try {
     const s3 = new S3Client(createCliClientConfig(region));
     const { TagSet = [] } = await s3.send(new GetBucketTaggingCommand({ Bucket: bucket }));

@@ -1,7 +1,7 @@
 import { CloudWatchClient, DescribeAlarmsCommand, type MetricAlarm } from '@aws-sdk/client-cloudwatch';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { Config } from '../../core/base/config/schema.ts';
-import { getHeartbeatName } from '../../core/base/heartbeat.ts';
+import { HEARTBEAT_NAME } from '../../core/base/heartbeat.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
@@ -9,8 +9,8 @@ import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
 
-export async function findHeartbeatAlarm(prefix: string, home: string): Promise<MetricAlarm | undefined> {
-  const command = new DescribeAlarmsCommand({ AlarmNames: [getHeartbeatName(prefix)] });
+export async function findHeartbeatAlarm(home: string): Promise<MetricAlarm | undefined> {
+  const command = new DescribeAlarmsCommand({ AlarmNames: [HEARTBEAT_NAME] });
   const { MetricAlarms = [] } = await new CloudWatchClient(createCliClientConfig(home)).send(command);
   return MetricAlarms[0];
 }
@@ -29,10 +29,10 @@ async function hasSubscriber({ AlarmActions = [] }: MetricAlarm, home: string): 
 /** Checks the alarm in a home region that reports the loss of Muster's region. Only warns, as no operation needs it. */
 export async function checkHeartbeat(
   { deployment }: Config,
-  { prefix, region }: DeploymentTarget,
+  { region }: DeploymentTarget,
   home: string,
 ): Promise<readonly DoctorFinding[]> {
-  const name = getHeartbeatName(prefix);
+  const name = HEARTBEAT_NAME;
   const means = `if ${region} is lost, so are Muster and its alarms, and no one is told`;
   const advice = { means, todo: formatDeployCommand(`Home-${home}`) };
   const findings = await runAwsCheck({
@@ -41,7 +41,7 @@ export async function checkHeartbeat(
     region: home,
     action: 'cloudwatch:DescribeAlarms and sns:GetTopicAttributes',
     read: async () => {
-      const alarm = await findHeartbeatAlarm(prefix, home);
+      const alarm = await findHeartbeatAlarm(home);
       return alarm && { isMuted: alarm.ActionsEnabled === false, isHeard: await hasSubscriber(alarm, home) };
     },
     evaluate: (alarm) => {

@@ -1,6 +1,6 @@
 import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { GetBucketVersioningCommand, S3Client } from '@aws-sdk/client-s3';
-import { getLedgerTableName, getRunbookBucketName } from '../../core/base/names.ts';
+import { getRunbookBucketName, LEDGER_TABLE_NAME, NAME_PREFIX } from '../../core/base/names.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { type DeploymentTarget, hasMainFunction, listDeployedFunctions } from './deployment-target.ts';
@@ -32,25 +32,21 @@ const describeBucket = (Bucket: string, region: string): RetainedResource => ({
 /** Warns of the resources of a removed Muster that would make a first deployment fail. Never rejects. */
 export async function checkKeptResources(
   account: string,
-  { prefix, region }: DeploymentTarget,
+  { region }: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> {
   // Another check reports a list that cannot be read.
-  const functions = await listDeployedFunctions(region, prefix).catch(() => undefined);
+  const functions = await listDeployedFunctions(region).catch(() => undefined);
   // Any function of the stack shows that the stack still exists, and owns the ledger.
-  if (functions === undefined || hasMainFunction(functions, prefix)) return [];
-  return checkNamesFree(prefix, region, [
-    describeLedgerTable(getLedgerTableName(prefix), region),
-    describeBucket(getRunbookBucketName(prefix, account, region), region),
+  if (functions === undefined || hasMainFunction(functions)) return [];
+  return checkNamesFree(NAME_PREFIX, region, [
+    describeLedgerTable(LEDGER_TABLE_NAME, region),
+    describeBucket(getRunbookBucketName(account, region), region),
   ]);
 }
 
 /** Like `checkKeptResources`, for the stack in a home region. */
-export const checkKeptHomeResources = (
-  account: string,
-  prefix: string,
-  home: string,
-): Promise<readonly DoctorFinding[]> =>
-  checkNamesFree(`${prefix}-home`, home, [describeBucket(getRunbookBucketName(prefix, account, home), home)]);
+export const checkKeptHomeResources = (account: string, home: string): Promise<readonly DoctorFinding[]> =>
+  checkNamesFree(`${NAME_PREFIX}-home`, home, [describeBucket(getRunbookBucketName(account, home), home)]);
 
 async function checkNamesFree(
   stackName: string,

@@ -2,9 +2,10 @@ import { DescribeContinuousBackupsCommand, DescribeTableCommand, DynamoDBClient 
 import { DescribeKeyCommand, KMSClient } from '@aws-sdk/client-kms';
 import { LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
 import { isKmsKeyUsable } from '../../core/aws/key-state.ts';
+import { getDeployedFunctionName, LEDGER_TABLE_NAME, MAC_KEY_ALIAS } from '../../core/base/names.ts';
 import { isTableServing } from '../../core/data/dynamodb-table/table.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { DEPLOY_COMMAND, type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
+import { DEPLOY_COMMAND, type DeploymentTarget, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
 import { bad, type DoctorFinding, type DoctorProblem, ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
@@ -20,20 +21,19 @@ export const startLedgerChecks = (deployment: DeploymentTarget): PendingChecks =
   checkMapping(deployment, 'archive', 'new events are not archived, and changes of the ledger are not noticed'),
 ];
 
-function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { table } = getDeployedNames(prefix);
+function checkTable({ region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   return runAwsCheck({
     area: AREA,
-    resource: `table ${table}`,
+    resource: `table ${LEDGER_TABLE_NAME}`,
     region,
     action: 'dynamodb:DescribeTable',
-    read: () => dynamodb.send(new DescribeTableCommand({ TableName: table })),
+    read: () => dynamodb.send(new DescribeTableCommand({ TableName: LEDGER_TABLE_NAME })),
     evaluate: ({ Table: description }) => [
       isTableServing(description?.TableStatus)
-        ? ok(AREA, `the ledger ${table} is active`)
+        ? ok(AREA, `the ledger ${LEDGER_TABLE_NAME} is active`)
         : bad(AREA, {
-            what: `the ledger ${table} is ${description?.TableStatus}`,
+            what: `the ledger ${LEDGER_TABLE_NAME} is ${description?.TableStatus}`,
             means: 'nothing can be recorded, so nothing runs',
             todo: 'wait, or check the DynamoDB console',
           }),
@@ -47,7 +47,7 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
         ? []
         : [
             bad(AREA, {
-              what: `the ledger ${table} has no stream of new and old images`,
+              what: `the ledger ${LEDGER_TABLE_NAME} has no stream of new and old images`,
               means: 'Slack messages are not updated, and changes of the ledger are not noticed',
               todo: RECONNECT_ADVICE,
             }),
@@ -67,29 +67,28 @@ function evaluateProtection(
   return [bad(AREA, { what: `the ledger has no ${protectionName}`, means: consequence, todo })];
 }
 
-function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { table } = getDeployedNames(prefix);
+function checkBackups({ region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   return runAwsCheck({
     area: AREA,
-    resource: `backups of the table ${table}`,
+    resource: `backups of the table ${LEDGER_TABLE_NAME}`,
     region,
     action: 'dynamodb:DescribeContinuousBackups',
-    read: () => dynamodb.send(new DescribeContinuousBackupsCommand({ TableName: table })),
+    read: () => dynamodb.send(new DescribeContinuousBackupsCommand({ TableName: LEDGER_TABLE_NAME })),
     evaluate: ({ ContinuousBackupsDescription: description }) =>
       evaluateProtection(
         description?.PointInTimeRecoveryDescription?.PointInTimeRecoveryStatus === 'ENABLED',
         'point-in-time recovery',
         'a damaged ledger could not be brought back',
         // The template always has it, so a deployment would change nothing.
-        `aws dynamodb update-continuous-backups --region ${region} --table-name ${table} --point-in-time-recovery-specification PointInTimeRecoveryEnabled=true`,
+        `aws dynamodb update-continuous-backups --region ${region} --table-name ${LEDGER_TABLE_NAME} --point-in-time-recovery-specification PointInTimeRecoveryEnabled=true`,
       ),
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
-function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { macKeyAlias } = getDeployedNames(prefix);
+function checkMacKey({ region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
+  const macKeyAlias = `alias/${MAC_KEY_ALIAS}`;
   const kms = new KMSClient(createCliClientConfig(region));
   const consequence = 'no event can be signed, so nothing runs';
   return runAwsCheck({
@@ -113,11 +112,11 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
 }
 
 function checkMapping(
-  { prefix, region }: DeploymentTarget,
+  { region }: DeploymentTarget,
   name: 'notify' | 'archive',
   means: string,
 ): Promise<readonly DoctorFinding[]> {
-  const FunctionName = getDeployedNames(prefix).getFunctionName(name);
+  const FunctionName = getDeployedFunctionName(name);
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   const lambda = new LambdaClient(createCliClientConfig(region));
   return runAwsCheck({
@@ -129,7 +128,7 @@ function checkMapping(
       Promise.all([
         lambda.send(new ListEventSourceMappingsCommand({ FunctionName })),
         // checkTable reports why the table cannot be read.
-        dynamodb.send(new DescribeTableCommand({ TableName: getDeployedNames(prefix).table })).catch(() => undefined),
+        dynamodb.send(new DescribeTableCommand({ TableName: LEDGER_TABLE_NAME })).catch(() => undefined),
       ]),
     evaluate: ([{ EventSourceMappings: mappings = [] }, description]) => {
       if (description === undefined) return [];

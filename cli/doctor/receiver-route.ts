@@ -1,4 +1,5 @@
 import { UNSIGNED_RESPONSE_BODY } from '../../core/base/endpoint-gateway.ts';
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { fetchAndClose } from '../../lambdas/base/connections.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
@@ -11,7 +12,7 @@ const TIMEOUT_MS = 5_000;
  * Checks that API Gateway routes to the Slack receiver: sends an unsigned request, and expects the receiver's 401. The
  * configuration is no proof, because the receiver's environment keeps the URL after the route is deleted.
  */
-export async function checkReceiverRoute(url: string, { prefix, region }: DeploymentTarget): Promise<DoctorFinding> {
+export async function checkReceiverRoute(url: string, { region }: DeploymentTarget): Promise<DoctorFinding> {
   const skip = (why: string): DoctorFinding =>
     skipped(AREA, {
       what: `not checked: whether ${url} leads to the receiver (${why})`,
@@ -34,7 +35,7 @@ export async function checkReceiverRoute(url: string, { prefix, region }: Deploy
     return bad(AREA, {
       what: `${url} answers ${status} in place of the receiver`,
       means: 'commands and approvals from Slack fail',
-      todo: `read ${formatLogCommand(region, `/aws/vendedlogs/apigateway/${prefix}-slack`)}. 404 is a missing route or stage, 429 is a limit, and a line with 5xx names its cause. Restore a deleted part by hand: a deployment of the same template does not`,
+      todo: `read ${formatLogCommand(region, `/aws/vendedlogs/apigateway/${NAME_PREFIX}-slack`)}. 404 is a missing route or stage, 429 is a limit, and a line with 5xx names its cause. Restore a deleted part by hand: a deployment of the same template does not`,
     });
   } catch {
     return skip('no answer');

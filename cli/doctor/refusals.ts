@@ -40,8 +40,8 @@ export async function checkRefusals(
   if (!isMusterAccount(config, account) && isApplicationAccount) return conflicts;
 
   // `checkFixedSettings` reports a list that cannot be read.
-  const functions = await listDeployedFunctions(target.region, target.prefix).catch(() => undefined);
-  const receiver = findReceiver(functions ?? [], target.prefix);
+  const functions = await listDeployedFunctions(target.region).catch(() => undefined);
+  const receiver = findReceiver(functions ?? []);
   const wrongAccount = findWrongAccount(config, account, functions !== undefined && receiver === undefined);
   if (wrongAccount !== undefined) return [bad(AREA, wrongAccount), ...conflicts];
 
@@ -54,7 +54,7 @@ export async function checkRefusals(
       }),
     );
 
-  const outdatedCli = findOutdatedCli(functions ?? [], target.prefix);
+  const outdatedCli = findOutdatedCli(functions ?? []);
   if (outdatedCli !== undefined) return [bad(AREA, outdatedCli), ...conflicts];
 
   const limits = (await checkAccountLimits(config, target)).map(

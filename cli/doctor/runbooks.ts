@@ -1,11 +1,11 @@
 import { paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import type { Config } from '../../core/base/config/schema.ts';
-import { getRunbookBucketName } from '../../core/base/names.ts';
+import { getDeployedFunctionName, getRunbookBucketName } from '../../core/base/names.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/account/reader.ts';
-import { type DeploymentTarget, getDeployedNames } from './deployment-target.ts';
+import type { DeploymentTarget } from './deployment-target.ts';
 import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
@@ -17,13 +17,13 @@ const AREA = 'deployment';
 export async function checkHomeRunbooks(
   config: Config,
   account: string,
-  { prefix, region }: DeploymentTarget,
+  { region }: DeploymentTarget,
   home: string,
 ): Promise<readonly DoctorFinding[]> {
-  const bucket = getRunbookBucketName(prefix, account, home);
+  const bucket = getRunbookBucketName(account, home);
   const applications = Object.entries(config.applications).flatMap(([name, app]) => (app.home === home ? [name] : []));
   const means = `if ${region} is lost after a promote, only your own copy of the runbooks leads home`;
-  const copyCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedNames(prefix).getFunctionName('archive')} /dev/null`;
+  const copyCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedFunctionName('archive')} /dev/null`;
   const findings = await runAwsCheck({
     area: AREA,
     resource: `bucket ${bucket} for the runbooks`,

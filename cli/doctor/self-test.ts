@@ -1,9 +1,10 @@
 import { SELF_TEST } from '../../core/base/kinds.ts';
+import { LEDGER_TABLE_NAME, NAME_PREFIX } from '../../core/base/names.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { joinVerdict } from '../../core/engine/verdict/reasons.ts';
 import { judgeSelfTest } from '../../core/engine/verdict/verdict.ts';
 import { createLedger, type Ledger, loadOperation } from '../../lambdas/engine/ledger.ts';
-import { type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
+import { type DeploymentTarget, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
 import { bad, type DoctorFinding, ok, runAwsCheck, unknown, warn } from './finding.ts';
 
 const AREA = 'self-test';
@@ -11,14 +12,13 @@ const AREA = 'self-test';
 const MAX_RECENT_SELF_TESTS = 3;
 
 export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { prefix, region } = deployment;
-  const { table } = getDeployedNames(prefix);
+  const { region } = deployment;
   return runAwsCheck({
     area: AREA,
-    resource: `table ${table}`,
+    resource: `table ${LEDGER_TABLE_NAME}`,
     region,
     action: 'dynamodb:Query',
-    read: () => loadRecentSelfTests(region, table),
+    read: () => loadRecentSelfTests(region),
     evaluate: (selfTests) => [evaluateSelfTests(selfTests, Date.now(), formatRunHint(deployment))],
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
     // Skip the check if it is denied: reading the ledger needs kms:Decrypt, which a read-only role lacks.
@@ -26,16 +26,15 @@ export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly Do
   });
 }
 
-const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
-  `run one, and look again in a minute: aws lambda invoke --region ${region} --function-name ${prefix}-${SELF_TEST} --invocation-type Event /dev/null`;
+const formatRunHint = ({ region }: DeploymentTarget): string =>
+  `run one, and look again in a minute: aws lambda invoke --region ${region} --function-name ${NAME_PREFIX}-${SELF_TEST} --invocation-type Event /dev/null`;
 
 /** Opens the ledger from the command line. `macKeyId` is needed only to append events. */
-export function openLedger(region: string, ledgerTableName: string, macKeyId = ''): Ledger {
+export function openLedger(region: string, macKeyId = ''): Ledger {
   const secretIds = { signing: '', botToken: '', selfTest: '' };
   return createLedger({
-    prefix: '',
     region,
-    ledgerTableName,
+    ledgerTableName: LEDGER_TABLE_NAME,
     macKeyId,
     secretIds,
     stateMachineArnPrefix: '',
@@ -43,8 +42,8 @@ export function openLedger(region: string, ledgerTableName: string, macKeyId = '
 }
 
 /** Returns the most recent self-tests, newest first. */
-export async function loadRecentSelfTests(region: string, ledgerTableName: string): Promise<readonly Operation[]> {
-  const ledger = openLedger(region, ledgerTableName);
+export async function loadRecentSelfTests(region: string): Promise<readonly Operation[]> {
+  const ledger = openLedger(region);
   const newestRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT_SELF_TESTS);
   const ids = newestRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
   const tests = await Promise.all(ids.toReversed().map((id) => loadOperation(ledger, id)));

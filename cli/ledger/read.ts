@@ -1,10 +1,10 @@
 import { type AttributeValue, DynamoDBClient, QueryCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { KMSClient } from '@aws-sdk/client-kms';
+import { LEDGER_TABLE_NAME, MAC_KEY_ALIAS } from '../../core/base/names.ts';
 import type { LedgerItem } from '../../core/engine/ledger/audit.ts';
 import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
 import { verifyMac } from '../../lambdas/engine/macs.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
 
 /** The ledger, read with the caller's own credentials. */
 export interface LedgerReader {
@@ -24,11 +24,15 @@ export interface LedgerReader {
 
 type AttributeMap = Record<string, AttributeValue>;
 
-export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'prefix' | 'region'>): LedgerReader {
-  const { table, macKeyAlias } = getDeployedNames(prefix);
+export function createLedgerReader(region: string): LedgerReader {
+  const macKeyAlias = `alias/${MAC_KEY_ALIAS}`;
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   const kms = new KMSClient(createCliClientConfig(region));
-  const commonInput = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
+  const commonInput = {
+    TableName: LEDGER_TABLE_NAME,
+    ConsistentRead: true,
+    ExpressionAttributeNames: { '#stream': 'stream' },
+  };
   const queryStream = (stream: string, order: { ScanIndexForward?: boolean; Limit?: number } = {}) => {
     const query = {
       KeyConditionExpression: '#stream = :stream',

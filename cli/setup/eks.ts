@@ -23,7 +23,7 @@ export async function ensureEksStacks(context: SetupContext): Promise<void> {
     }
 
     // Skip a region that cannot be read, so that its outage does not block setup. `muster doctor` reports it.
-    const functions = await listDeployedFunctions(region, target.prefix).catch(() => undefined);
+    const functions = await listDeployedFunctions(region).catch(() => undefined);
     if (functions === undefined) continue;
 
     const findVariables = (name: string) =>

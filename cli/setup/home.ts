@@ -26,7 +26,7 @@ export async function planHomeStacks(
   const stacks: HomeStack[] = [];
   for (const home of target.homeRegions) {
     try {
-      const alarm = await findHeartbeatAlarm(target.prefix, home);
+      const alarm = await findHeartbeatAlarm(home);
       if (selection === 'outdated' && alarm?.AlarmDescription?.includes(HOME_STACK_STAMP)) continue;
       const isMissing = alarm === undefined;
       stacks.push({ home, isMissing, lacksBootstrap: isMissing && (await needsBootstrap(account, home)) });
@@ -57,7 +57,7 @@ export async function printHomeStacks(context: SetupContext, stacks: readonly Ho
       `\nOnly the stack Home-${home} tells you if ${target.region} and Muster are lost. To ${isMissing ? 'deploy' : 'update'} it${formatFolder(cwd)}:`,
     );
     for (const args of listCommands(account, stack, appArgs)) printText(`  ${formatCdkCommand(args)}`);
-    if (isMissing) printFindings(await checkKeptHomeResources(account, target.prefix, home));
+    if (isMissing) printFindings(await checkKeptHomeResources(account, home));
   }
 }
 

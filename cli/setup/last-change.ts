@@ -4,7 +4,7 @@ import type { SetupContext } from './context.ts';
 
 /** Returns when one of Muster's functions or Slack secrets last changed. */
 export async function readLastChangedAt_ms({ target }: SetupContext): Promise<number> {
-  const functions = await listDeployedFunctions(target.region, target.prefix);
+  const functions = await listDeployedFunctions(target.region);
   const secrets = await Promise.all(SLACK_SECRET_KINDS.map((secret) => readSecret(target, secret)));
   return Math.max(
     ...functions.map(({ LastModified = '' }) => Date.parse(LastModified)),

@@ -1,5 +1,6 @@
 import { PutSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { printText } from '../../client/layout.ts';
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { isPlaceholderSlackId } from '../../core/base/placeholders.ts';
 import { getSecretName } from '../../core/base/secrets.ts';
 import { getOrganisationId } from '../../core/base/slack-account.ts';
@@ -50,7 +51,7 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
   const newValues = { ...storedValues };
   for (const secret of SLACK_SECRET_KINDS) {
     const envValue = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
-    const name = getSecretName(target.prefix, secret);
+    const name = getSecretName(secret);
     if (flags.secrets === true || isPlaceholderSecret(storedValues[secret]))
       newValues[secret] = await readNewSecret(context, secret, envValue);
     else if (findSecretProblem(secret, storedValues[secret], '') !== undefined)
@@ -64,7 +65,7 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
   const changedSecrets = SLACK_SECRET_KINDS.filter((secret) => newValues[secret] !== storedValues[secret]);
   const secretsManager = new SecretsManagerClient(createCliClientConfig(target.region));
   for (const secret of changedSecrets) {
-    const SecretId = getSecretName(target.prefix, secret);
+    const SecretId = getSecretName(secret);
     await secretsManager.send(new PutSecretValueCommand({ SecretId, SecretString: newValues[secret] }));
     printText(`Stored ${SecretId}.`);
   }
@@ -78,7 +79,7 @@ async function readStoredSecret({ target }: SetupContext, secret: SlackSecretKin
   } catch (error) {
     if (!isNotFoundError(error)) throw error;
     throw new SetupError(
-      `there is no secret ${getSecretName(target.prefix, secret)} in ${target.region}, so the stack ${target.prefix} is incomplete: check its status in CloudFormation (${FAILED_DEPLOYMENT_GUIDE}), ${RUN_AGAIN_HINT}`,
+      `there is no secret ${getSecretName(secret)} in ${target.region}, so the stack ${NAME_PREFIX} is incomplete: check its status in CloudFormation (${FAILED_DEPLOYMENT_GUIDE}), ${RUN_AGAIN_HINT}`,
     );
   }
 }

@@ -1,9 +1,9 @@
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { printText } from '../../client/layout.ts';
 import { SELF_TEST } from '../../core/base/kinds.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import { formatLogCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { getDeployedNames } from '../doctor/deployment-target.ts';
 import { evaluateSelfTests, loadRecentSelfTests } from '../doctor/self-test.ts';
 import { checkChannels, needsChannelInvitation } from '../doctor/slack.ts';
 import type { SlackCall } from '../doctor/slack-api.ts';
@@ -32,12 +32,12 @@ export async function waitForChannelInvitation({ config, timer }: SetupContext, 
 /** Returns when a self-test has passed since the last change of a function or secret. Starts one if needed. */
 export async function ensureSelfTestPassed(context: SetupContext): Promise<void> {
   const { target, timer } = context;
-  const { prefix, region } = target;
-  const FunctionName = getDeployedNames(prefix).getFunctionName(SELF_TEST);
+  const { region } = target;
+  const FunctionName = getDeployedFunctionName(SELF_TEST);
   const logsHint = `read ${formatLogCommand(region, `/aws/lambda/${FunctionName}`)}`;
   const waitForTestEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
     for (const startedAt_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
-      const [lastTest] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);
+      const [lastTest] = await loadRecentSelfTests(region);
       if (isAwaitedTest(lastTest?.id) && (lastTest === undefined || lastTest.ended !== undefined)) return lastTest;
       const [verb, timeout_min] = isAwaitedTest(lastTest?.id)
         ? ['end', RESULT_TIMEOUT_MINUTES]

@@ -1,9 +1,9 @@
 import type { Config } from './config/schema.ts';
-import { DEFAULT_PREFIX, getPagingTopicName } from './names.ts';
+import { PAGING_TOPIC_NAME } from './names.ts';
 
 /** Returns what a team must still do to be paged, for commands that cannot ask SNS. `alarmEmail` gets only Muster's own topic. */
 export function formatSubscriberNote(alarmEmail: string | undefined, paging?: Config['paging']): string {
-  const ownTopic = getPagingTopicName(DEFAULT_PREFIX);
+  const ownTopic = PAGING_TOPIC_NAME;
   if (paging !== undefined && !paging.topicArn.endsWith(`:${ownTopic}`))
     return `No one is paged unless ${paging.topicArn} has a confirmed subscriber.`;
   return alarmEmail === undefined

@@ -1,11 +1,11 @@
 /** Placeholders in grants and ARNs, which are defined before the account is known. A deployment fills them in. */
-export const PLACEHOLDERS = { partition: '<partition>', account: '<account>', prefix: '<prefix>' } as const;
+export const PLACEHOLDERS = { partition: '<partition>', account: '<account>' } as const;
 
 /** Returns the text, or a copy of the JSON data, with these values in place of their placeholders. */
 export const fillPlaceholders = <T>(data: T, values: Partial<Record<keyof typeof PLACEHOLDERS, string>>): T =>
   JSON.parse(
     JSON.stringify(data).replace(
-      /<(partition|account|prefix)>/g,
+      /<(partition|account)>/g,
       (placeholder, name: keyof typeof PLACEHOLDERS) => values[name] ?? placeholder,
     ),
   );

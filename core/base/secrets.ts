@@ -1,4 +1,6 @@
-/** The names of Muster's secrets, after the deployment's prefix. Each holds one plain token, and is granted separately. */
+import { NAME_PREFIX } from './names.ts';
+
+/** The names of Muster's secrets, after `muster/`. Each holds one plain token, and is granted separately. */
 export const SECRET_NAME_SUFFIXES = {
   /** Proves that a request is Slack's. */
   signing: 'slack-signing-secret',
@@ -9,14 +11,13 @@ export const SECRET_NAME_SUFFIXES = {
 } as const;
 export type SecretKind = keyof typeof SECRET_NAME_SUFFIXES;
 
-export const getSecretName = (prefix: string, secret: SecretKind): string =>
-  `${prefix}/${SECRET_NAME_SUFFIXES[secret]}`;
+export const getSecretName = (secret: SecretKind): string => `${NAME_PREFIX}/${SECRET_NAME_SUFFIXES[secret]}`;
 
 /**
- * Returns the name of the secret that holds the tokens of the webhook's callers, separated by white space. The secret
+ * The name of the secret that holds the tokens of the webhook's callers, separated by white space. The secret
  * exists only if webhooks are enabled.
  */
-export const getWebhookSecretName = (prefix: string): string => `${prefix}/webhook-secrets`;
+export const WEBHOOK_SECRET_NAME = `${NAME_PREFIX}/webhook-secrets`;
 
 /** Returns whether a secret is one plain token. JSON, quotes or several words mean that it was entered wrongly. */
 export const isBareSecret = (text: string): boolean => /^[^\s"'`{}]+$/.test(text);

@@ -2,7 +2,7 @@ import { isMapping, type KeyPath } from '../base/config/key-paths.ts';
 import type { ConfigProblem } from '../base/config/problem.ts';
 import type { ApplicationConfig, KeyProblem } from '../base/config/schema.ts';
 import { findNearestWord } from '../base/nearest.ts';
-import { getWebhookSecretName, SECRET_NAME_SUFFIXES } from '../base/secrets.ts';
+import { SECRET_NAME_SUFFIXES, WEBHOOK_SECRET_NAME } from '../base/secrets.ts';
 
 export const NOT_SHOWN_TEXT = '(not shown)';
 const HEADERS_FIX = "write `headers: { secret: NAME }`, and store the headers in the standby's Secrets Manager";
@@ -19,7 +19,7 @@ export const checkSecretHeaders = (app: ApplicationConfig): KeyProblem[] => [
  * Slack's signing secret any of them could forge votes.
  */
 function checkSecretName({ verify: { headers } }: ApplicationConfig): KeyProblem[] {
-  const ownEndings = [...Object.values(SECRET_NAME_SUFFIXES).map((suffix) => `/${suffix}`), getWebhookSecretName('')];
+  const ownEndings = [...Object.values(SECRET_NAME_SUFFIXES).map((suffix) => `/${suffix}`), WEBHOOK_SECRET_NAME];
   if (!ownEndings.some((ending) => headers?.secret.endsWith(ending))) return [];
   const fix = "store the headers in a secret of their own: this is the name of one of Muster's secrets";
   return [{ path: ['verify', 'headers', 'secret'], value: headers?.secret, fix }];

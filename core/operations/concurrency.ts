@@ -1,5 +1,5 @@
 import type { Config } from '../base/config/schema.ts';
-import { getLeaseTableName } from '../base/names.ts';
+import { LEASE_TABLE_NAME } from '../base/names.ts';
 import type { FunctionSpec } from './functions.ts';
 
 const MAX_LAMBDA_TIMEOUT_S = 900;
@@ -12,11 +12,7 @@ export const needsLease = (spec: FunctionSpec, { deployment }: Pick<Config, 'dep
   !deployment.reserveConcurrency && spec.reservedConcurrency === 1;
 
 /** Adapts a function's spec to `deployment.reserveConcurrency`. If that is off, a lease replaces a reservation of 1. */
-export function applyConcurrencySetting(
-  spec: FunctionSpec,
-  config: Pick<Config, 'deployment'>,
-  prefix: string,
-): FunctionSpec {
+export function applyConcurrencySetting(spec: FunctionSpec, config: Pick<Config, 'deployment'>): FunctionSpec {
   if (config.deployment.reserveConcurrency) return spec;
   const { reservedConcurrency: _reserved, ...unreservedSpec } = spec;
   if (!needsLease(spec, config)) return unreservedSpec;
@@ -28,7 +24,7 @@ export function applyConcurrencySetting(
     timeout_s: spec.timeout_s + leaseWait_s,
     environment: {
       ...spec.environment,
-      MUSTER_LEASE_TABLE: getLeaseTableName(prefix),
+      MUSTER_LEASE_TABLE: LEASE_TABLE_NAME,
       MUSTER_LEASE_WAIT_S: String(leaseWait_s),
     },
   };

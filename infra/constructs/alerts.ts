@@ -4,7 +4,7 @@ import { CfnPermission, type Function as LambdaFunction } from 'aws-cdk-lib/aws-
 import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
 import { splitIntoChunks } from '../../core/base/chunks.ts';
-import { getWebhookSecretName } from '../../core/base/secrets.ts';
+import { WEBHOOK_SECRET_NAME } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
 import { WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
@@ -65,7 +65,7 @@ interface WebhookProps {
 
 /** Creates the webhook for incident tools: a function, its public URL, and the secrets that the tools sign with. */
 export function addWebhook(scope: Construct, { deployment, musterArns, environment, alarms }: WebhookProps): void {
-  const secretName = getWebhookSecretName(deployment.prefix);
+  const secretName = WEBHOOK_SECRET_NAME;
   const secret = new CfnSecret(scope, 'SecretWebhooks', {
     name: secretName,
     description: 'The secrets of the tools that call the webhook, with white space between them',

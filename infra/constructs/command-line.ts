@@ -3,6 +3,7 @@ import { CfnUrl, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda'
 import type { Construct } from 'constructs';
 import { hasFunctionUrls } from '../../core/base/config/regions.ts';
 import { usesApiGateway } from '../../core/base/endpoint-gateway.ts';
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { type DeploymentTarget, getCommandLinePolicyName } from '../deployment-target.ts';
 import { allowUseCommandLine, allowUseCommandLineGateway } from '../grants/command-line.ts';
 import { CALLER_LIMIT, Gateway } from './gateway.ts';
@@ -19,7 +20,7 @@ export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget
   const gateway =
     hasFunctionUrls(deployment.region) || !usesApiGateway(deployment.scopedConfig)
       ? undefined
-      : new Gateway(scope, 'ApiGateway', `${deployment.prefix}-api`, CALLER_LIMIT);
+      : new Gateway(scope, 'ApiGateway', `${NAME_PREFIX}-api`, CALLER_LIMIT);
   gateway?.addRoute(scope, 'ApiRoute', { routeKey: 'POST /', lambda: apiFunction, authorizationType: 'AWS_IAM' });
   const url =
     gateway?.url ??

@@ -4,8 +4,8 @@ import { PolicyDocument, PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import { Key, KeySpec, KeyUsage } from 'aws-cdk-lib/aws-kms';
 import { BlockPublicAccess, Bucket, BucketEncryption, ObjectLockRetention } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
-import { getMacKeyAlias } from '../../core/base/names.ts';
-import { type DeploymentTarget, getTableName } from '../deployment-target.ts';
+import { LEDGER_TABLE_NAME, MAC_KEY_ALIAS, NAME_PREFIX } from '../../core/base/names.ts';
+import type { DeploymentTarget } from '../deployment-target.ts';
 import { denyChanges } from '../grants/ledger-policy.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { bindToStack } from './bind.ts';
@@ -29,15 +29,15 @@ export class LedgerStore extends Construct {
     super(scope, id);
 
     this.dataKey = new Key(this, 'DataKey', {
-      description: `Encrypts the ledger of ${deployment.prefix}`,
-      alias: `${deployment.prefix}-ledger-data`,
+      description: `Encrypts the ledger of ${NAME_PREFIX}`,
+      alias: `${NAME_PREFIX}-ledger-data`,
       enableKeyRotation: true,
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
     });
     // HMAC keys are not rotated: every event ever written must still verify.
     this.macKey = new Key(this, 'MacKey', {
-      description: `Signs the chain of the ledger of ${deployment.prefix}`,
-      alias: getMacKeyAlias(deployment.prefix),
+      description: `Signs the chain of the ledger of ${NAME_PREFIX}`,
+      alias: MAC_KEY_ALIAS,
       keySpec: KeySpec.HMAC_256,
       keyUsage: KeyUsage.GENERATE_VERIFY_MAC,
       // Multi-Region from the start, because a key cannot be converted later (KMS developer guide, "Multi-Region
@@ -47,7 +47,7 @@ export class LedgerStore extends Construct {
     });
 
     this.table = new Table(this, 'Table', {
-      tableName: getTableName(deployment),
+      tableName: LEDGER_TABLE_NAME,
       partitionKey: { name: 'stream', type: AttributeType.STRING },
       sortKey: { name: 'seq', type: AttributeType.NUMBER },
       billingMode: BillingMode.PAY_PER_REQUEST,

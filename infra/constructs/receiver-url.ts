@@ -1,6 +1,7 @@
 import { Alias, CfnPermission, CfnUrl, type IVersion, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import { usesApiGateway } from '../../core/base/endpoint-gateway.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import type { Alarms } from './alarms.ts';
 import { CALLER_LIMIT, Gateway } from './gateway.ts';
@@ -36,7 +37,7 @@ export function addEntrance(
   alias?: Alias,
 ): string {
   if (!usesApiGateway(deployment.scopedConfig)) return addPublicUrl(scope, id, lambda, alias);
-  const gateway = new Gateway(scope, `${id}Gateway`, `${deployment.prefix}-${name}`, CALLER_LIMIT);
+  const gateway = new Gateway(scope, `${id}Gateway`, getDeployedFunctionName(name), CALLER_LIMIT);
   gateway.addRoute(scope, `${id}Route`, { routeKey: '$default', lambda, alias, authorizationType: 'NONE' });
   alarms.add({
     kind: 'throttles',

@@ -2,7 +2,7 @@ import { Duration, RemovalPolicy } from 'aws-cdk-lib';
 import { BlockPublicAccess, Bucket, BucketEncryption } from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
 import { getRunbookBucketName } from '../../core/base/names.ts';
-import { ACCOUNT_ID, type DeploymentTarget } from '../deployment-target.ts';
+import { ACCOUNT_ID } from '../deployment-target.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { bindToStack } from './bind.ts';
 
@@ -11,9 +11,9 @@ import { bindToStack } from './bind.ts';
  * be lost.
  */
 export class RunbookBucket extends Bucket {
-  constructor(scope: Construct, { prefix }: DeploymentTarget, region: string) {
+  constructor(scope: Construct, region: string) {
     super(scope, 'Runbooks', {
-      bucketName: bindToStack(getRunbookBucketName(prefix, ACCOUNT_ID, region)),
+      bucketName: bindToStack(getRunbookBucketName(ACCOUNT_ID, region)),
       versioned: true,
       encryption: BucketEncryption.S3_MANAGED,
       blockPublicAccess: BlockPublicAccess.BLOCK_ALL,

@@ -1,8 +1,9 @@
 import { mayMove } from '../../core/base/mode.ts';
+import { getLogGroupName } from '../../core/base/names.ts';
 import { type EksCluster, listEksClusters } from '../../core/compute/eks/clusters.ts';
 import { getEksFunctionSuffix, getEksFunctions, listDriverVerbs } from '../../core/compute/eks/names.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
-import { buildArn, type DeploymentTarget, getLogGroupName } from '../deployment-target.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { createCountDriverGrants } from './count-drivers.ts';
 import type { Grant } from './grant.ts';
 
@@ -29,7 +30,7 @@ export const getEksDriverGrants = (deployment: DeploymentTarget, clusters: reado
     actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],
     resources: clusters.flatMap(({ region, cluster }) =>
       listDriverVerbs(deployment.scopedConfig.deployment).map((verb) =>
-        buildArn('logs', region, `log-group:${getLogGroupName(deployment, getEksFunctionSuffix(verb, cluster))}:*`),
+        buildArn('logs', region, `log-group:${getLogGroupName(getEksFunctionSuffix(verb, cluster))}:*`),
       ),
     ),
     wildcardReason: 'Lambda names the log streams of a log group itself',

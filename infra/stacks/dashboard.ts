@@ -11,6 +11,7 @@ import {
 } from 'aws-cdk-lib/aws-cloudwatch';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { createLambdaMetric } from '../constructs/alarms.ts';
 import type { MusterStateMachine } from '../constructs/machine.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
@@ -30,7 +31,7 @@ export function addDashboard(
   scope: Construct,
   { deployment, alarms, machines, deadLetterQueue, runbookUrl }: DashboardProps,
 ): void {
-  const { prefix, region } = deployment;
+  const { region } = deployment;
   const createExecutionMetrics = (metricName: string): IMetric[] =>
     machines.map(
       ({ kind, machine }) =>
@@ -45,9 +46,13 @@ export function addDashboard(
     );
   const day = Duration.days(1);
 
-  const dashboard = new Dashboard(scope, 'Dashboard', { dashboardName: prefix });
+  const dashboard = new Dashboard(scope, 'Dashboard', { dashboardName: NAME_PREFIX });
   dashboard.addWidgets(
-    new TextWidget({ width: 24, height: 2, markdown: `# ${prefix} in ${region}\nWhat an alarm means: ${runbookUrl}` }),
+    new TextWidget({
+      width: 24,
+      height: 2,
+      markdown: `# ${NAME_PREFIX} in ${region}\nWhat an alarm means: ${runbookUrl}`,
+    }),
   );
   dashboard.addWidgets(new AlarmStatusWidget({ title: 'Alarms', width: 24, height: 4, alarms: [...alarms] }));
 
@@ -56,15 +61,15 @@ export function addDashboard(
       title: 'Last day',
       width: 12,
       metrics: [
-        createMusterMetric(deployment, 'ApplicationsNotReady', day).with({
+        createMusterMetric('ApplicationsNotReady', day).with({
           label: 'most applications that were not ready',
           statistic: 'Maximum',
         }),
-        createMusterMetric(deployment, 'SelfTestPassed', day).with({ label: 'self-tests passed' }),
-        createMusterMetric(deployment, 'OperationStuck', day).with({
+        createMusterMetric('SelfTestPassed', day).with({ label: 'self-tests passed' }),
+        createMusterMetric('OperationStuck', day).with({
           label: 'minutes in which people were waited for too long',
         }),
-        createMusterMetric(deployment, 'ExecutionDied', day).with({ label: 'executions that died' }),
+        createMusterMetric('ExecutionDied', day).with({ label: 'executions that died' }),
         deadLetterQueue
           .metricApproximateNumberOfMessagesVisible({ statistic: 'Maximum', period: day })
           .with({ label: 'dropped events' }),

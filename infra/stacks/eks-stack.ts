@@ -11,6 +11,7 @@ import {
 } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
+import { getDeployedFunctionName, getLogGroupName } from '../../core/base/names.ts';
 import { type EksCluster, getEksVariables, pickClusterConfig } from '../../core/compute/eks/clusters.ts';
 import {
   type DriverVerb,
@@ -22,7 +23,7 @@ import type { CountObserveEvent } from '../../core/drivers/protocol.ts';
 import { EKS_DRIVER_FUNCTION, NODE_VARIABLES } from '../../core/operations/functions.ts';
 import { writeFunctionAsset } from '../constructs/function-asset.ts';
 import { createRole } from '../constructs/policy.ts';
-import { type DeploymentTarget, getFunctionName, getLogGroupName } from '../deployment-target.ts';
+import type { DeploymentTarget } from '../deployment-target.ts';
 import { getEksDriverGrants } from '../grants/eks.ts';
 import { MusterBaseStack } from './base-stack.ts';
 
@@ -67,7 +68,7 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
   const name = getEksFunctionSuffix(verb, cluster.cluster);
   const scope = new Construct(stack, name);
   const lambda = new LambdaFunction(scope, 'Function', {
-    functionName: getFunctionName(deployment, name),
+    functionName: getDeployedFunctionName(name),
     runtime: Runtime.NODEJS_24_X,
     architecture: Architecture.ARM_64,
     handler: 'index.handler',
@@ -80,7 +81,7 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
     timeout: Duration.seconds(EKS_DRIVER_FUNCTION.timeout_s),
     memorySize: EKS_DRIVER_FUNCTION.memory_mb,
     logGroup: new LogGroup(scope, 'Logs', {
-      logGroupName: getLogGroupName(deployment, name),
+      logGroupName: getLogGroupName(name),
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
     }),
@@ -105,7 +106,7 @@ function addDriverFunction(stack: EksStack, { deployment, cluster, verb, role }:
   const event: CountObserveEvent = { version: 1, do: 'observe', application, name: service.name, region };
   new Rule(scope, 'KeepActive', {
     // `muster discover` recognizes the rule by this name, and does not list it as one of the team's workers.
-    ruleName: getFunctionName(deployment, name),
+    ruleName: getDeployedFunctionName(name),
     schedule: Schedule.rate(Duration.days(1)),
     targets: [new LambdaTarget(lambda, { event: RuleTargetInput.fromObject(event) })],
   });

@@ -1,4 +1,5 @@
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
@@ -13,7 +14,7 @@ export async function invokeMusterFunction<Answer>(
 ): Promise<Answer> {
   const answer = await new LambdaClient(createClientConfig(environment.region, retryPolicy)).send(
     new InvokeCommand({
-      FunctionName: `${environment.prefix}-${name}`,
+      FunctionName: getDeployedFunctionName(name),
       InvocationType: invocationType,
       Payload: Buffer.from(JSON.stringify(payload)),
     }),

@@ -1,7 +1,7 @@
 import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { Config } from '../../core/base/config/schema.ts';
 import { withInstalledManual } from '../../core/base/manual-path.ts';
-import { getPagingTopicName } from '../../core/base/names.ts';
+import { PAGING_TOPIC_NAME } from '../../core/base/names.ts';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import { requireEnvVariable } from '../base/environment.ts';
 import { toCallFailure } from '../base/errors.ts';
@@ -29,8 +29,8 @@ const truncateForSms = (text: string): string => text.slice(0, /^[\x20-\x7e]*$/.
 /** Returns `paging.topicArn`, or else Muster's own topic. muster.yaml may lack the account, so a state machine's ARN gives it. */
 export function getPagingTopicArn({ paging }: Pick<Config, 'paging'>): string {
   if (paging !== undefined) return paging.topicArn;
-  const [, partition, , region, account, , prefix = ''] = requireEnvVariable('MUSTER_MACHINES').split(':');
-  return `arn:${partition}:sns:${region}:${account}:${getPagingTopicName(prefix)}`;
+  const [, partition, , region, account] = requireEnvVariable('MUSTER_MACHINES').split(':');
+  return `arn:${partition}:sns:${region}:${account}:${PAGING_TOPIC_NAME}`;
 }
 
 /**

@@ -1,7 +1,5 @@
 /** The environment variables that the deployment sets for every function. `readEnvironment` throws if one is missing. */
 export interface Environment {
-  /** Deployed names are `<prefix>-<name>`. */
-  readonly prefix: string;
   /** The standby region, where Muster runs. */
   readonly region: string;
   readonly ledgerTableName: string;
@@ -23,7 +21,6 @@ export interface Environment {
 
 export function readEnvironment(): Environment {
   return {
-    prefix: requireEnvVariable('MUSTER_PREFIX'),
     region: requireEnvVariable('AWS_REGION'),
     ledgerTableName: requireEnvVariable('MUSTER_TABLE'),
     macKeyId: requireEnvVariable('MUSTER_MAC_KEY_ID'),

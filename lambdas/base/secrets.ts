@@ -1,5 +1,5 @@
 import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { getWebhookSecretName, isBareSecret } from '../../core/base/secrets.ts';
+import { isBareSecret, WEBHOOK_SECRET_NAME } from '../../core/base/secrets.ts';
 import { createClientConfig, STANDARD_RETRY } from './clients.ts';
 import type { Environment } from './environment.ts';
 import { createSecretCache, type SecretCache } from './secret-cache.ts';
@@ -14,9 +14,9 @@ export const readSelfTestKey = ({ region, secretIds }: Environment): Promise<str
   readCachedSecret(region, secretIds.selfTest);
 
 /** Every tool that calls the webhook has a secret of its own. */
-export async function readWebhookSecrets({ region, prefix }: Environment): Promise<readonly string[]> {
+export async function readWebhookSecrets({ region }: Environment): Promise<readonly string[]> {
   const areBareSecrets = (text: string): boolean => text.split(/\s+/).every(isBareSecret);
-  return (await readCachedSecret(region, getWebhookSecretName(prefix), areBareSecrets)).split(/\s+/);
+  return (await readCachedSecret(region, WEBHOOK_SECRET_NAME, areBareSecrets)).split(/\s+/);
 }
 
 function readCachedSecret(region: string, id: string, isValid = isBareSecret, maxAge_ms?: number): Promise<string> {

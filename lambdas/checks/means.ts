@@ -23,7 +23,7 @@ export const MEANS_CALLS = {
 } as const;
 
 /** Describes the deployment that this function belongs to. */
-export function describeMeans({ prefix, stateMachineArnPrefix }: Environment, askedBy: Means['askedBy']): Means {
+export function describeMeans({ stateMachineArnPrefix }: Environment, askedBy: Means['askedBy']): Means {
   const [, partition = '', , , account = ''] = stateMachineArnPrefix.split(':');
-  return { askedBy, partition, account, prefix, askFlag, rights: JSON.parse(MUSTER_RIGHTS) };
+  return { askedBy, partition, account, askFlag, rights: JSON.parse(MUSTER_RIGHTS) };
 }

@@ -25,7 +25,7 @@ export async function handler(event: ArchiveEvent): Promise<void> {
   const s3 = new S3Client(createClientConfig(region, STANDARD_RETRY));
   const deps = { s3, bucket: requireEnvVariable('MUSTER_ARCHIVE_BUCKET'), ledger: createLedger(env) };
   if (event.Records === undefined) {
-    await exportRunbooks(config, { region, account: requireEnvVariable('MUSTER_ACCOUNT'), prefix: env.prefix });
+    await exportRunbooks(config, { region, account: requireEnvVariable('MUSTER_ACCOUNT') });
     return reportTampering(await listAllTruncations(deps, region));
   }
   const tamperedRecords = event.Records.filter((record) => record.eventName !== 'INSERT');
@@ -104,6 +104,5 @@ async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): P
 }
 
 function reportTampering(problems: readonly string[]): void {
-  if (problems.length > 0)
-    emitMetric(requireEnvVariable('MUSTER_PREFIX'), 'LedgerChanged', problems.length, { where: problems });
+  if (problems.length > 0) emitMetric('LedgerChanged', problems.length, { where: problems });
 }

@@ -54,7 +54,7 @@ export async function handler(): Promise<void> {
     failure = String(error);
   }
   const took_s = (Date.now() - startedAt_ms) / 1000;
-  emitMetric(env.prefix, 'SelfTestPassed', failure === undefined ? 1 : 0, {
+  emitMetric('SelfTestPassed', failure === undefined ? 1 : 0, {
     operation: operationId,
     took_s,
     ...(failure && { why: failure }),

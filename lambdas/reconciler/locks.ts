@@ -98,7 +98,7 @@ export async function endOperationAsFailed(deps: ReconcilerDependencies, id: str
       ? undefined
       : { type: 'operation-ended', by: 'muster:reconciler', data: { outcome: 'failed', why } },
   );
-  if (appended !== undefined) emitMetric(deps.environment.prefix, 'ExecutionDied', 1, { operation: id, why });
+  if (appended !== undefined) emitMetric('ExecutionDied', 1, { operation: id, why });
 }
 
 const recordEvent = async (deps: ReconcilerDependencies, operation: Operation, event: NewEvent): Promise<void> => {

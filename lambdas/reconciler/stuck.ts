@@ -13,7 +13,7 @@ export async function emitStuckOperationMetric(
   const why =
     findStuckReason(newest, deps.now_ms) ??
     findStuckReason(newest, deps.now_ms, await readOldestUnpostedAt_ms(newest.id, deps));
-  if (why !== undefined) emitMetric(deps.environment.prefix, 'OperationStuck', 1, { operation: newest.id, why });
+  if (why !== undefined) emitMetric('OperationStuck', 1, { operation: newest.id, why });
 }
 
 /** Returns the time of the oldest event that Slack does not show, or undefined if it shows all. */

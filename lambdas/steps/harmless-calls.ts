@@ -13,13 +13,13 @@ import { type Refusal, writeSpareKey } from '../traffic/stop/spare-key.ts';
 export async function makeHarmlessCalls(
   { operation, step, trial }: StepInput,
   permissions: readonly Permission[],
-  { config, environment: { prefix, region }, ledger }: Dependencies,
+  { config, environment: { region }, ledger }: Dependencies,
 ): Promise<{ readonly refusal?: Refusal }> {
   if (trial?.bucket !== undefined) return writeSpareKey(config, trial.bucket);
   const failAs =
     (action: string) =>
     (error: unknown): never => {
-      const role = getFunctionRoleName(getDeployedFunctionName(prefix, `step-${step}`), region);
+      const role = getFunctionRoleName(getDeployedFunctionName(`step-${step}`), region);
       throw new Error(`${action} failed for the role ${role}: ${toCallFailure(error).text}`);
     };
   const [record] = await ledger.readNewest(ledger.op(operation), 1).catch(failAs('dynamodb:Query'));

@@ -1,6 +1,6 @@
 import { isInQuietHours, isWeekend, toLocalTime } from '../../core/base/calendar.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import { isExample } from '../rehearsal/scenarios/own.ts';
 import { skipTime } from '../world/schedules.ts';
 import type { World } from '../world/world.ts';
@@ -34,6 +34,6 @@ export function findLastReminderTime_ms({ drills }: Config, limit_ms: number): n
 /** Lets Muster post its reminders, and skips the quiet hours until `end_ms`, which would take minutes to play. */
 export async function remindAndSkipTo(world: World, end_ms: number): Promise<void> {
   const { lambda, deployment, clock } = world;
-  await lambda.invoke(deployment.region, getDeployedFunctionName(DEFAULT_PREFIX, 'reminders'), {});
+  await lambda.invoke(deployment.region, getDeployedFunctionName('reminders'), {});
   await skipTime(world, end_ms - clock.now_ms());
 }

@@ -1,4 +1,5 @@
 import { getFunctionRoleName } from '../../core/base/access.ts';
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { openPort, type Port } from '../../simulator/aws/port.ts';
 import { scopeOf } from '../../simulator/aws/wire/address.ts';
 import { type DnsPort, openDnsPort } from '../../simulator/network/dns-port.ts';
@@ -121,9 +122,9 @@ async function openAll(world: World, speed: number, open: Open): Promise<PortNum
  * A caller through a port is a person at a keyboard, in no region, known by the access key only. The key `admin` has
  * assumed the role for repairs of the ledger, so that it can load stored events. The table refuses every other key.
  */
-function identifyCaller(request: WireRequest, { prefix, region }: World['deployment']): Caller {
+function identifyCaller(request: WireRequest, { region }: World['deployment']): Caller {
   const key = scopeOf(request)?.accessKeyId ?? 'unsigned';
-  const role = { accountId: ACCOUNT, name: getFunctionRoleName(`${prefix}-repair`, region), session: key };
+  const role = { accountId: ACCOUNT, name: getFunctionRoleName(`${NAME_PREFIX}-repair`, region), session: key };
   return { name: `person:${key}`, region: undefined, ...(key === 'admin' && { role }) };
 }
 

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { getDeployedFunctionName } from '../../core/base/names.ts';
 import type { Side } from '../../core/base/side.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { failCalls } from './api-faults.ts';
@@ -158,10 +159,10 @@ const PARTS: Readonly<Record<OutagePart, (world: World, app: RunningApplication,
         rds.setStatus(config[side], config.database[side], isOn ? 'rebooting' : null);
     }),
   /** Muster's own functions, which run only in the standby region. */
-  functions: ({ lambda, deployment: { prefix, region }, flag }, _, side) =>
+  functions: ({ lambda, deployment: { region }, flag }, _, side) =>
     turnOn((isOn) => {
       if (side === 'home') return;
-      for (const name of MAIN_FUNCTIONS.map((one) => `${prefix}-${one.name}`))
+      for (const name of MAIN_FUNCTIONS.map((one) => getDeployedFunctionName(one.name)))
         if (lambda.find(region, name)) lambda.refuse(region, name, isOn ? 'throttled' : undefined);
       flag[isOn ? 'kill' : 'revive']();
     }),

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../core/base/kinds.ts';
-import { DEFAULT_PREFIX } from '../../core/base/names.ts';
+import { NAME_PREFIX } from '../../core/base/names.ts';
 import { fillPlaceholders } from '../../core/base/placeholders.ts';
 import { listEksClusters } from '../../core/compute/eks/clusters.ts';
 import { getEksRoleName } from '../../core/compute/eks/names.ts';
@@ -18,13 +18,13 @@ import type { Accounts } from './accounts.ts';
 
 /** `account` is undefined for Muster's own. */
 function listGrants(config: Config, account: string | undefined, role: string): readonly Grant[] {
-  const target = createDeploymentTarget(config, DEFAULT_PREFIX);
+  const target = createDeploymentTarget(config);
   const spec = MAIN_FUNCTIONS.find(({ name }) => getRoleName(target, name) === role);
   if (spec !== undefined)
     return account === undefined
       ? getFunctionGrants(spec, target, ARN_STAND_INS)
       : getCrossAccountGrants(spec.name, target, account);
-  const kind = OPERATION_KINDS.find((one) => role === `${DEFAULT_PREFIX}-${one}-machine`);
+  const kind = OPERATION_KINDS.find((one) => role === `${NAME_PREFIX}-${one}-machine`);
   if (kind !== undefined)
     return getMachineGrants(target, [...listSteps(kind).map(({ id }) => `step-${id}`), 'crashed']);
   const clusters = listEksClusters(config).filter(
@@ -59,7 +59,7 @@ export function deployPolicies(config: Config, { own, others }: Accounts): void 
 
 /** Returns the policy that the stack gives the ledger's table. */
 export function buildLedgerPolicy(config: Config, account: string): object {
-  const target = createDeploymentTarget(config, DEFAULT_PREFIX);
+  const target = createDeploymentTarget(config);
   const policy = { Statement: [denyChanges(target), denyForeignAppends(target)], Version: '2012-10-17' };
   return fillPlaceholders(policy, { partition: 'aws', account });
 }
@@ -76,7 +76,7 @@ export function denyAction(
   const sets = [accounts.own, ...accounts.others].map(({ services }) => services.iam.denials.add(statement));
   const message = `not authorized to perform: ${action} with an explicit deny in a service control policy`;
   rules.push((call) =>
-    sets[0]?.has(statement) && action.endsWith(`:${call.action}`) && call.caller.name.startsWith(`${DEFAULT_PREFIX}-`)
+    sets[0]?.has(statement) && action.endsWith(`:${call.action}`) && call.caller.name.startsWith(`${NAME_PREFIX}-`)
       ? { kind: 'error', latency_ms: 20, status: 403, code: 'AccessDenied', message }
       : undefined,
   );

@@ -1,19 +1,19 @@
-import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
+import { getDeployedFunctionName, NAME_PREFIX } from '../../core/base/names.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import type { World } from './world.ts';
 
 /** Removes all of Muster's schedules but that of one function. With all of them, months would take hours to play. */
 export async function leaveOnlySchedule(world: World, of: string): Promise<void> {
   const { services, deployment } = world;
-  const ours = services.scheduler.names(deployment.region).filter((name) => name.startsWith(`${DEFAULT_PREFIX}-`));
+  const ours = services.scheduler.names(deployment.region).filter((name) => name.startsWith(`${NAME_PREFIX}-`));
   for (const Name of ours) {
-    if (Name !== getDeployedFunctionName(DEFAULT_PREFIX, of)) await call(world, 'DeleteSchedule', { Name });
+    if (Name !== getDeployedFunctionName(of)) await call(world, 'DeleteSchedule', { Name });
   }
 }
 
 /** Turns the schedule of a function off, or on again. */
 export async function turnSchedule(world: World, of: string, State: 'ENABLED' | 'DISABLED'): Promise<void> {
-  const Name = getDeployedFunctionName(DEFAULT_PREFIX, of);
+  const Name = getDeployedFunctionName(of);
   const { Target, ScheduleExpression, FlexibleTimeWindow } = await call(world, 'GetSchedule', { Name });
   await call(world, 'UpdateSchedule', { Name, Target, ScheduleExpression, FlexibleTimeWindow, State });
 }
@@ -23,11 +23,9 @@ export async function skipTime(world: World, span_ms: number): Promise<void> {
   const { clock, services, deployment } = world;
   if (!(clock instanceof VirtualClock)) throw new Error('only a virtual clock can skip time');
   const enabled: string[] = [];
-  for (const Name of services.scheduler
-    .names(deployment.region)
-    .filter((name) => name.startsWith(`${DEFAULT_PREFIX}-`)))
+  for (const Name of services.scheduler.names(deployment.region).filter((name) => name.startsWith(`${NAME_PREFIX}-`)))
     if ((await call(world, 'GetSchedule', { Name }))['State'] === 'ENABLED')
-      enabled.push(Name.slice(DEFAULT_PREFIX.length + 1));
+      enabled.push(Name.slice(NAME_PREFIX.length + 1));
   for (const name of enabled) await turnSchedule(world, name, 'DISABLED');
   // Functions that have begun must end first, or they would time out.
   await clock.sleep(120_000);

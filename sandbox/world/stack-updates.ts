@@ -1,4 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
+import { getDeployedFunctionName, NAME_PREFIX } from '../../core/base/names.ts';
 import type { Clock } from '../../simulator/clock.ts';
 import type { Lambda } from '../../simulator/lambda/functions.ts';
 import type { Host } from '../../simulator/network/hosts.ts';
@@ -108,10 +109,10 @@ function createAsking(
 ) {
   let requests = 0;
   return async (RequestType: 'Create' | 'Delete', check: string, override?: string): Promise<Answer> => {
-    const { clock, lambda, deployment, accountId } = links();
+    const { clock, lambda, accountId } = links();
     requests += 1;
     const RequestId = `request-${requests}`;
-    const guard = `${deployment.prefix}-${GUARD}`;
+    const guard = getDeployedFunctionName(GUARD);
     const ServiceToken = `arn:aws:lambda:${region}:${accountId}:function:${guard}`;
     const answered = new Promise<Answer>((resolve) => {
       waiting.set(RequestId, resolve);
@@ -121,7 +122,7 @@ function createAsking(
       RequestType,
       ServiceToken,
       ResponseURL: `https://${host}/${RequestId}?signed=yes`,
-      StackId: `arn:aws:cloudformation:${region}:${accountId}:stack/${deployment.prefix}/1`,
+      StackId: `arn:aws:cloudformation:${region}:${accountId}:stack/${NAME_PREFIX}/1`,
       RequestId,
       LogicalResourceId: check,
       ...(RequestType === 'Delete' ? { PhysicalResourceId: check } : {}),

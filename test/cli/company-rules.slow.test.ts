@@ -8,7 +8,7 @@ import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { openSetupWorld } from './setup-world.ts';
 import { openCliWorld } from './world.ts';
 
-const TARGET = { prefix: 'muster', region: 'us-west-2', homeRegions: [] };
+const TARGET = { region: 'us-west-2', homeRegions: [] };
 let team: Awaited<ReturnType<typeof openSetupWorld>>;
 
 beforeAll(async () => {
@@ -86,7 +86,7 @@ test('doctor reports changes to settings that are fixed after the first deployme
   ]);
   cli.deny = ({ action }) => action === 'GetBucketTagging';
   expect(await check({ shop })).toEqual([expect.stringMatching(/^skipped: not checked: .*s3:GetBucketTagging/)]);
-  const { findings } = await runDoctor(parseConfig(team.example), 'muster.yaml', 'muster', true);
+  const { findings } = await runDoctor(parseConfig(team.example), 'muster.yaml', true);
   expect(findings.filter(({ what }) => what.includes('would change'))).toMatchObject([
     { status: 'bad', todo: expect.stringContaining('rolePath: /apps/') },
     { status: 'bad', todo: expect.stringContaining('entrance: api-gateway') },

@@ -61,7 +61,7 @@ export async function openFirstHour(account: object, answer: (question: string) 
   past.mockRestore();
   world.touch();
   for (const secret of ['signing', 'botToken'] as const) {
-    const input = { SecretId: getSecretName('muster', secret), SecretString: UNSET_SECRET };
+    const input = { SecretId: getSecretName(secret), SecretString: UNSET_SECRET };
     await world.endpoint.invoke(world.deployment.region, 'secrets-manager', 'PutSecretValue', input, CALLER);
   }
 

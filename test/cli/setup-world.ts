@@ -124,15 +124,13 @@ export async function openSetupWorld(change = (text: string): string => text) {
     write: (text: string) => writeFile(file, text),
     read: () => readFile(file, 'utf8'),
     stored: () =>
-      (['signing', 'botToken'] as const).map((secret) =>
-        world.services.secrets.valueIn(REGION, getSecretName('muster', secret)),
-      ),
+      (['signing', 'botToken'] as const).map((secret) => world.services.secrets.valueIn(REGION, getSecretName(secret))),
     store: (secret: SecretKind, SecretString: string) =>
       world.endpoint.invoke(
         REGION,
         'secrets-manager',
         'PutSecretValue',
-        { SecretId: getSecretName('muster', secret), SecretString },
+        { SecretId: getSecretName(secret), SecretString },
         CALLER,
       ),
     cdkFile: join(folder, 'cdk.json'),

@@ -45,7 +45,7 @@ beforeAll(async () => {
     ['signing', signingSecret],
     ['botToken', botToken],
   ] as const) {
-    const input = { SecretId: getSecretName('muster', secret), SecretString: value };
+    const input = { SecretId: getSecretName(secret), SecretString: value };
     await cli.world.endpoint.invoke('us-west-2', 'secrets-manager', 'PutSecretValue', input, {
       name: 'person:ana',
       region: undefined,

@@ -54,6 +54,7 @@ export async function openCliWorld(
   change = (config: Config): Config => config,
   age_ms = 0,
   changes: SeedChanges = {},
+  musterRegion?: string,
 ): Promise<CliWorld> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-cli-'));
   const example = await readFile(join(ROOT, 'muster.yaml'), 'utf8');
@@ -79,6 +80,7 @@ export async function openCliWorld(
     config: parsed.value.config,
     seed: 'cli',
     changes,
+    musterRegion,
     clock,
     artifacts: { bundles, machines },
     // With this clock, the world would otherwise probe its applications 50 times a second.
@@ -118,6 +120,9 @@ export async function openCliWorld(
     },
   });
 }
+
+/** Serves the example's world with no Muster in its regions, as before a first deployment. */
+export const openUndeployedCliWorld = (): Promise<CliWorld> => openCliWorld(undefined, 0, {}, 'eu-north-1');
 
 function run(
   file: string,

@@ -151,7 +151,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'secrets-manager:GetSecretValue': (input, { region }, known) => {
     const arns = { signing: known.signingArn, botToken: known.botTokenArn, selfTest: known.selfTestArn };
     const secrets = Object.keys(SECRET_NAME_SUFFIXES) as SecretKind[];
-    const which = secrets.find((secret) => getSecretName('muster', secret) === input['SecretId']);
+    const which = secrets.find((secret) => getSecretName(secret) === input['SecretId']);
     const ownArn = arn('secretsmanager', region, `secret:${text(input['SecretId'])}-AbCdEf`);
     return [ask('secretsmanager:GetSecretValue', which === undefined ? ownArn : arns[which])];
   },

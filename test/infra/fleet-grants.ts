@@ -15,7 +15,7 @@ const ARNS = {
 
 /** Returns the grants of each function's role, without a synth. */
 export const listRoleGrants = (config: Config): readonly (readonly Grant[])[] =>
-  MAIN_FUNCTIONS.map((spec) => getFunctionGrants(spec, createDeploymentTarget(config, 'muster'), ARNS));
+  MAIN_FUNCTIONS.map((spec) => getFunctionGrants(spec, createDeploymentTarget(config), ARNS));
 
 /** Returns each right once, as `action resource conditions`, sorted. */
 export const listRights = (grants: readonly Grant[]): readonly string[] =>

@@ -10,7 +10,7 @@ test('the command function may read the S3 flag only when nothing else shows the
   if (shop?.traffic.strategy !== 'stop') throw new Error('shop has a flag');
   const seen = (changes: Partial<typeof shop>) => {
     const applications = { shop: { ...shop, account: { ...ELSEWHERE }, ...changes } };
-    return getCrossAccountGrants('command', createDeploymentTarget({ ...config, applications }, 'muster'), ELSEWHERE.id)
+    return getCrossAccountGrants('command', createDeploymentTarget({ ...config, applications }), ELSEWHERE.id)
       .filter(({ sid }) => sid.startsWith('SeeFlags'))
       .map(({ actions, resources }) => [...actions, ...resources]);
   };

@@ -23,7 +23,7 @@ const listSecrets = (grants: readonly Grant[]): readonly string[] =>
 const listSecretsOf = (functionName: string, file: Config): readonly string[] =>
   listSecrets(
     MAIN_FUNCTIONS.filter(({ name }) => name === functionName).flatMap((spec) =>
-      getFunctionGrants(spec, createDeploymentTarget(file, 'muster'), ARN_STAND_INS),
+      getFunctionGrants(spec, createDeploymentTarget(file), ARN_STAND_INS),
     ),
   );
 
@@ -48,9 +48,7 @@ test('another account’s secret is granted to the cross-account role and covere
   const account = { id: '222233334444', externalId: 'shop-7f3a' };
   const file = withSecret('shop/headers', { account });
   expect(listSecretsOf('watch', file)).toEqual([]);
-  expect(listSecrets(getCrossAccountGrants('watch', createDeploymentTarget(file, 'muster'), account.id))).toHaveLength(
-    1,
-  );
+  expect(listSecrets(getCrossAccountGrants('watch', createDeploymentTarget(file), account.id))).toHaveLength(1);
   expect(listPromoteRights(file)).toContainEqual(
     expect.objectContaining({
       role: expect.stringContaining('step-verify'),

@@ -190,7 +190,7 @@ describe('a final template that a team’s app has changed', () => {
       )?.Properties,
       readerRole: find('RoleName', `muster-${reader?.name}-us-west-2`),
     });
-    restrictLedgerWriters(raw, getTable(plain.muster), createDeploymentTarget(CONFIG, 'muster'));
+    restrictLedgerWriters(raw, getTable(plain.muster), createDeploymentTarget(CONFIG));
     return JSON.stringify(table).includes('OnlyMusterAppends');
   }
 

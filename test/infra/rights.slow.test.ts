@@ -176,7 +176,7 @@ describe('IAM permissions', () => {
       deadLetterQueueArn: '',
     };
     const stranger = { ...spec, name: 'stranger' };
-    expect(() => getFunctionGrants(stranger, createDeploymentTarget(config, 'muster'), own)).toThrow(
+    expect(() => getFunctionGrants(stranger, createDeploymentTarget(config), own)).toThrow(
       'says nothing of the function stranger',
     );
   });

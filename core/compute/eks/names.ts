@@ -1,6 +1,6 @@
 import type { DriverFunctions } from '../../base/config/driver-functions.ts';
 import type { Config } from '../../base/config/schema.ts';
-import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../base/names.ts';
+import { getDeployedFunctionName, NAME_PREFIX } from '../../base/names.ts';
 
 export type DriverVerb = keyof DriverFunctions;
 
@@ -17,17 +17,17 @@ export const hashName = (name: string): string =>
     .toString(16)
     .padStart(8, '0');
 
-/** Returns the name of a cluster's function, without the deployment's prefix. */
+/** Returns the name of a cluster's function, without the prefix. */
 export const getEksFunctionSuffix = (verb: DriverVerb, cluster: string): string =>
   `eks-${verb}-${cluster.length <= MAX_CLUSTER_LENGTH ? cluster : `${cluster.slice(0, MAX_CLUSTER_LENGTH - 9)}-${hashName(cluster)}`}`;
 
 export const getEksFunctions = (cluster: string): DriverFunctions => ({
-  observe: getDeployedFunctionName(DEFAULT_PREFIX, getEksFunctionSuffix('observe', cluster)),
-  set: getDeployedFunctionName(DEFAULT_PREFIX, getEksFunctionSuffix('set', cluster)),
+  observe: getDeployedFunctionName(getEksFunctionSuffix('observe', cluster)),
+  set: getDeployedFunctionName(getEksFunctionSuffix('set', cluster)),
 });
 
 /** Returns the name of the driver's IAM role, the only Muster role that needs an access entry in a cluster. */
-export const getEksRoleName = (region: string): string => `${DEFAULT_PREFIX}-eks-${region}`;
+export const getEksRoleName = (region: string): string => `${NAME_PREFIX}-eks-${region}`;
 
 /** Returns the EKS stack's id for `cdk deploy`. `account` is undefined for Muster's own account. */
 export const getEksStackId = (region: string, account: string | undefined): string =>

@@ -13,14 +13,11 @@ const ADVICE_LENGTH = 200;
  * Fits a refusal of the deploy check into CloudFormation's reason. Cuts the middle, because the refusal ends with its
  * advice and its command. A command that does not fit is left to the log, which holds the whole refusal.
  */
-export function shortenRefusal(
-  refusal: string,
-  { region, prefix }: Readonly<{ region: string; prefix: string }>,
-): string {
+export function shortenRefusal(refusal: string, { region }: Readonly<{ region: string }>): string {
   const commandIndex = refusal.lastIndexOf(formatDeployCommand());
   if (refusal.length <= MAX_REASON_LENGTH || commandIndex < 0) return truncateText(refusal, MAX_REASON_LENGTH);
   const explanation = refusal.slice(0, commandIndex);
-  const logGroup = `/aws/lambda/${getDeployedFunctionName(prefix, 'deploy-guard')}`;
+  const logGroup = `/aws/lambda/${getDeployedFunctionName('deploy-guard')}`;
   const command =
     refusal.length - commandIndex <= MAX_COMMAND_LENGTH
       ? refusal.slice(commandIndex)

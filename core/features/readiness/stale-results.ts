@@ -51,12 +51,12 @@ const listArmedNames = ({ applications }: Pick<Config, 'applications'>): readonl
 /** Returns the one message for all applications. */
 export function formatStaleResults(
   config: Pick<Config, 'applications'>,
-  { region, prefix }: { readonly region: string; readonly prefix: string },
+  { region }: { readonly region: string },
   checkedAt: string | undefined,
 ): string {
   const armedNames = listArmedNames(config);
   const lapseText = checkedAt === undefined ? 'have never finished' : `have not finished since ${formatUtc(checkedAt)}`;
-  const logCommand = formatLogCommand(region, getLogGroupName(prefix, 'readiness'));
+  const logCommand = formatLogCommand(region, getLogGroupName('readiness'));
   return [
     `*The hourly readiness checks ${lapseText}.* No application is known to be ready.`,
     ...(armedNames.length === 0

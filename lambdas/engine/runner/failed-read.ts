@@ -1,4 +1,5 @@
 import { getFunctionRoleName } from '../../../core/base/access.ts';
+import { getDeployedFunctionName } from '../../../core/base/names.ts';
 import { isDenialCode } from '../../../core/base/observed.ts';
 import { simplifyAccessDenied } from '../../../core/base/shorten.ts';
 import type { FailedRead } from '../../../core/engine/ledger/ledger.ts';
@@ -30,8 +31,8 @@ function describeDenial({ step, deps }: Attempt, { call, error }: FailedCall): F
   const [, action = call, resource, cause = `: ${message}`] = DENIAL_PATTERN.exec(message) ?? [];
   const denial = `AWS denied ${action}${simplifyAccessDenied(cause)}`.replace(/\.$/, '');
   if (CREDENTIALS_PATTERN.test(error.name)) return { call, says: denial };
-  const { prefix, region } = deps.environment;
-  const role = getFunctionRoleName(`${prefix}-step-${step.definition.id}`, region);
+  const { region } = deps.environment;
+  const role = getFunctionRoleName(getDeployedFunctionName(`step-${step.definition.id}`), region);
   // No Allow overrules an explicit deny.
   const advice = cause.includes('explicit deny')
     ? `Exempt the role ${role} from that deny`

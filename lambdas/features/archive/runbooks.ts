@@ -16,7 +16,6 @@ interface DeploymentLocation {
   /** The region where Muster runs. */
   readonly region: string;
   readonly account: string;
-  readonly prefix: string;
 }
 
 /**
@@ -24,14 +23,14 @@ interface DeploymentLocation {
  * one copy survives an outage. Throws if the export to Muster's region fails. A failed export to a home region is
  * logged, and the next daily run retries it.
  */
-export async function exportRunbooks(config: Config, { region, account, prefix }: DeploymentLocation): Promise<void> {
+export async function exportRunbooks(config: Config, { region, account }: DeploymentLocation): Promise<void> {
   const exportTo = async (bucketRegion: string, names: readonly string[], retry: RetryPolicy): Promise<void> => {
     const s3 = new S3Client(createClientConfig(bucketRegion, retry));
     const exportOne = async (application: string): Promise<void> => {
       for (const { name, text } of renderRunbook(config, application)) {
         await s3.send(
           new PutObjectCommand({
-            Bucket: getRunbookBucketName(prefix, account, bucketRegion),
+            Bucket: getRunbookBucketName(account, bucketRegion),
             // Bucket names are global, so a bucket of another account must not get the file.
             ExpectedBucketOwner: account,
             Key: `${application}/${name}`,

@@ -11,5 +11,5 @@ export async function emitNotReadyMetric(context: QueryContext): Promise<void> {
   const applications = overviews
     .filter((overview) => 'why' in overview || overview.verdict.answer !== 'ready')
     .map(({ application }) => application);
-  emitMetric(context.environment.prefix, 'ApplicationsNotReady', applications.length, { applications });
+  emitMetric('ApplicationsNotReady', applications.length, { applications });
 }

@@ -1,8 +1,6 @@
 /** The receiver's environment variables, set by the deployment. */
 export interface ReceiverEnvironment {
   readonly region: string;
-  /** Functions are named `<prefix>-<name>`. */
-  readonly functionPrefix: string;
   /** The names or ARNs of the secrets. Each secret holds a single plain token. */
   readonly secretIds: { readonly signing: string; readonly botToken: string; readonly selfTest: string };
   readonly slackAppId: string;
@@ -30,7 +28,6 @@ export function readReceiverEnvironment(variables: EnvironmentVariables): Receiv
   const sessionToken = variables['AWS_SESSION_TOKEN'];
   return {
     region,
-    functionPrefix: requireVariable(variables, 'MUSTER_PREFIX'),
     secretIds: {
       signing: requireVariable(variables, 'MUSTER_SIGNING_SECRET_ID'),
       botToken: requireVariable(variables, 'MUSTER_BOT_TOKEN_ID'),

@@ -1,3 +1,4 @@
+import { getDeployedFunctionName } from '../../../core/base/names.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import { ACCOUNT_CONCURRENCY } from '../../../simulator/lambda/functions.ts';
 import type { Ability, Stage, Trouble } from '../stage.ts';
@@ -8,9 +9,9 @@ const STEP_ABILITIES: readonly Ability[] = ['capacity', 'database', 'routing'];
 const LEDGER_ABILITIES: readonly Ability[] = [...STEP_ABILITIES, 'slack', 'paging', 'observing'];
 
 function throttleSteps({ world: { deployment, lambda } }: Stage): () => void {
-  const { prefix, region } = deployment;
+  const { region } = deployment;
   const names = MAIN_FUNCTIONS.filter(({ name }) => name.startsWith('step-'))
-    .map(({ name }) => `${prefix}-${name}`)
+    .map(({ name }) => getDeployedFunctionName(name))
     .filter((name) => lambda.find(region, name) !== undefined);
 
   for (const name of names) lambda.refuse(region, name, 'throttled');

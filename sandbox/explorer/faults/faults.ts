@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { getDeployedFunctionName, NAME_PREFIX } from '../../../core/base/names.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import type { RdsFaults } from '../../../simulator/aws/services/rds/faults.ts';
@@ -95,7 +96,7 @@ const killFunctions = (isHit: (name: string) => boolean): Trouble => ({
     const random = world.random.split(`dying/${world.clock.now_ms()}`);
     for (const { name } of MAIN_FUNCTIONS.filter((one) => isHit(one.name))) {
       const afterCalls = 1 + Math.floor(random.between(0, 10));
-      world.lambda.killNext(world.deployment.region, `${world.deployment.prefix}-${name}`, { afterCalls });
+      world.lambda.killNext(world.deployment.region, getDeployedFunctionName(name), { afterCalls });
     }
   },
 });
@@ -105,7 +106,7 @@ export const FAILING_READINESS: Trouble = {
   begin: ({ world }) =>
     failCalls(world, {
       how: '500',
-      isHit: ({ caller, service }) => caller.name === `${world.deployment.prefix}-readiness` && service === 'dynamodb',
+      isHit: ({ caller, service }) => caller.name === `${NAME_PREFIX}-readiness` && service === 'dynamodb',
     }),
 };
 

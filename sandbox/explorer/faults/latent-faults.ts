@@ -1,4 +1,5 @@
 import { OWN_STEP_POINTS } from '../../../core/base/config/own-steps.ts';
+import { getDeployedFunctionName, NAME_PREFIX } from '../../../core/base/names.ts';
 import { getSide, SIDES } from '../../../core/base/side.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import type { FaultOf } from '../../../simulator/aws/latency.ts';
@@ -23,9 +24,9 @@ export const LATENT_FAULTS: Readonly<Record<string, Trouble>> = {
   /** Lambda has deactivated the functions of all steps, also the team's. Each wakes at its next call. */
   'functions-inactive': {
     begin: async ({ world, app: { config } }) => {
-      const { region, prefix } = world.deployment;
+      const { region } = world.deployment;
       for (const { name } of MAIN_FUNCTIONS.filter((one) => one.name.startsWith('step-')))
-        world.lambda.find(region, `${prefix}-${name}`)?.deactivate(WAKING_MS);
+        world.lambda.find(region, getDeployedFunctionName(name))?.deactivate(WAKING_MS);
       for (const name of OWN_STEP_POINTS.flatMap((point) => config.steps?.[point]?.function ?? []))
         for (const side of SIDES) world.accounts.of(config).lambda.find(config[side], name)?.deactivate(WAKING_MS);
     },
@@ -60,10 +61,10 @@ export const LATENT_FAULTS: Readonly<Record<string, Trouble>> = {
   'bounds-refused': {
     fits: ({ services }) => services.some(({ kind }) => kind === 'ecs'),
     hinders: ['capacity'],
-    begin: ({ world: { deployment, rules } }) => {
+    begin: ({ world: { rules } }) => {
       const message = 'User is missing the following permissions: cloudwatch:PutMetricAlarm';
       const rule: FaultOf = ({ action, caller }) =>
-        action === 'RegisterScalableTarget' && caller.name.startsWith(`${deployment.prefix}-`)
+        action === 'RegisterScalableTarget' && caller.name.startsWith(`${NAME_PREFIX}-`)
           ? { kind: 'error', latency_ms: 50, code: 'ValidationException', message, status: 400 }
           : undefined;
       rules.push(rule);

@@ -56,7 +56,8 @@ test('without credentials, the file has the configuration and says why the rest 
 });
 
 test('without a deployment, it asks for CloudFormation’s error', SLOW, async () => {
-  const { file, out } = await debug(['--prefix', 'zebra']);
+  await writeFile(join(cli.folder, 'muster.yaml'), cli.yaml.replaceAll('us-west-2', 'us-west-1'));
+  const { file, out } = await debug();
   const unread = { notRead: UNREAD_CAUSES.notDeployed };
   expect(file).toMatchObject({
     operations: unread,
@@ -113,7 +114,6 @@ test('endless logs stop at the time limit, and a throttled log is still read to 
 
   const functions = ['watch', 'watch', 'watch', 'api', 'eks-set-zebra'];
   const search = {
-    prefix: 'muster',
     region: 'us-west-2',
     functions,
     since_ms: 0,

@@ -11,7 +11,7 @@ test('doctor advises raising `mode: observe` before an outage happens', async ()
     '    traffic:\n      strategy: stop',
     '    mode: observe\n    traffic:\n      recordsInStack: false\n      strategy: stop',
   );
-  const { findings } = await runDoctor(parseConfig(yaml), 'muster.yaml', 'muster');
+  const { findings } = await runDoctor(parseConfig(yaml), 'muster.yaml');
   expect(findings.filter(({ status }) => status === 'bad' || status === 'unknown')).toEqual([]);
   expect(findings.map(({ what }) => what).join()).toMatch(/shop has mode: observe.*cannot wait for an outage/);
 });

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { runDoctor } from '../../../cli/doctor/doctor.ts';
 import type { DoctorFinding } from '../../../cli/doctor/finding.ts';
 import type { DoctorReport } from '../../../cli/doctor/report.ts';
@@ -10,9 +10,9 @@ import { parseConfig } from '../../../core/config/parse.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import { buildLedgerPolicy } from '../../../sandbox/world/policies.ts';
 import { copyTo } from '../../../sandbox/world/seed-stores.ts';
-import { ACCOUNT } from '../../../sandbox/world/world.ts';
+import { ACCOUNT, type World } from '../../../sandbox/world/world.ts';
 import type { WorkspaceSpec } from '../../../simulator/slack/model.ts';
-import { type CliWorld, openCliWorld, READS } from '../world.ts';
+import { type CliWorld, openCliWorld, openUndeployedCliWorld, READS } from '../world.ts';
 
 let cli: CliWorld;
 let slack: WorkspaceSpec;
@@ -37,13 +37,24 @@ const store = (secret: SecretKind, value: string): Promise<object> =>
     'us-west-2',
     'secrets-manager',
     'PutSecretValue',
-    { SecretId: getSecretName('muster', secret), SecretString: value },
+    { SecretId: getSecretName(secret), SecretString: value },
     { name: 'person:ana', region: undefined },
   );
 
-/** Returns doctor's report on the example after `change` has edited its text, and on the deployment under `prefix`. */
-const examined = (change: (yaml: string) => string = (yaml) => yaml, prefix = 'muster'): Promise<DoctorReport> =>
-  runDoctor(parseConfig(change(cli.yaml)), 'muster.yaml', prefix);
+/** Returns doctor's report on the example after `change` has edited its text. */
+const examined = (change: (yaml: string) => string = (yaml) => yaml): Promise<DoctorReport> =>
+  runDoctor(parseConfig(change(cli.yaml)), 'muster.yaml');
+
+/** Points this process at a fresh world without Muster, until the test ends. */
+async function enterUndeployedWorld(): Promise<World> {
+  const undeployed = await openUndeployedCliWorld();
+  for (const [name, value] of Object.entries(undeployed.environment)) vi.stubEnv(name, value);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    return undeployed.close();
+  });
+  return undeployed.world;
+}
 
 const notWell = ({ findings }: DoctorReport): readonly DoctorFinding[] =>
   findings.filter((each) => each.status === 'bad' || each.status === 'unknown');
@@ -271,7 +282,7 @@ describe('a caller with ReadOnlyAccess', () => {
   });
 
   test('doctor --before-deploy accepts a changed muster.yaml as long as its resources exist', async () => {
-    const check = (yaml: string) => runDoctor(parseConfig(yaml), 'muster.yaml', 'muster', true);
+    const check = (yaml: string) => runDoctor(parseConfig(yaml), 'muster.yaml', true);
     const calls = cli.world.calls.length;
     expect((await check(cli.yaml.replace(/app_id: \w+/, 'app_id: A0ANOTHER'))).ready).toBe(true);
     expect(cli.world.calls.slice(calls).map(({ action }) => action)).not.toContain('GetSecretValue');
@@ -338,7 +349,8 @@ describe('AWS access', () => {
 
 describe('the deployment', () => {
   test('doctor prints the deploy commands if Muster is not deployed', async () => {
-    const report = await examined(undefined, 'other');
+    await enterUndeployedWorld();
+    const report = await examined();
     expect(report.ready).toBe(false);
     expect(notWell(report)).toEqual([
       expect.objectContaining({
@@ -351,30 +363,30 @@ describe('the deployment', () => {
   });
 
   test('doctor names each missing part of a partial deployment', async () => {
-    const { dynamodb } = cli.world.services;
+    const { dynamodb } = (await enterUndeployedWorld()).services;
     const key = { partition: { name: 'stream', type: 'S' as const }, sort: { name: 'seq', type: 'N' as const } };
-    dynamodb.createTable({ name: 'part-ledger', region: 'us-west-2', key });
-    const report = await examined(undefined, 'part');
-    expect(report.findings.map(({ what }) => what)).toContain('us-west-2 already has the table part-ledger');
+    dynamodb.createTable({ name: 'muster-ledger', region: 'us-west-2', key });
+    const report = await examined();
+    expect(report.findings.map(({ what }) => what)).toContain('us-west-2 already has the table muster-ledger');
     expect(notWell(report).map((each) => each.what)).toEqual(
       expect.arrayContaining([
         'Muster is not deployed in us-west-2',
-        'there is no secret part/slack-signing-secret in us-west-2',
-        'there is no secret part/slack-bot-token in us-west-2',
+        'there is no secret muster/slack-signing-secret in us-west-2',
+        'there is no secret muster/slack-bot-token in us-west-2',
       ]),
     );
   });
 
   test('doctor reports a ledger table without deletion protection, point-in-time recovery or a stream', async () => {
-    const { dynamodb } = cli.world.services;
+    const { dynamodb } = (await enterUndeployedWorld()).services;
     const key = { partition: { name: 'stream', type: 'S' as const }, sort: { name: 'seq', type: 'N' as const } };
-    dynamodb.createTable({ name: 'bare-ledger', region: 'us-west-2', key });
-    const report = await examined(undefined, 'bare');
+    dynamodb.createTable({ name: 'muster-ledger', region: 'us-west-2', key });
+    const report = await examined();
     expect(notWell(report).map((each) => each.what)).toEqual(
       expect.arrayContaining([
         'the ledger has no deletion protection',
         'the ledger has no point-in-time recovery',
-        'the ledger bare-ledger has no stream of new and old images',
+        'the ledger muster-ledger has no stream of new and old images',
       ]),
     );
   });
@@ -396,7 +408,7 @@ describe('the deployment', () => {
   test('doctor reports Muster functions that were deployed to the home region by mistake', async () => {
     const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
-    const { lambda } = cli.world;
+    const { lambda } = await enterUndeployedWorld();
     const source = 'exports.handler = async () => null;';
     const options = {
       source,
@@ -407,11 +419,11 @@ describe('the deployment', () => {
       retries: 0 as const,
       maximumAge_s: 60,
     };
-    lambda.define('us-east-1', { ...options, name: `stray-${spec.name}` });
-    lambda.define('us-west-2', { ...options, name: `stray-${spec.name}` });
-    const report = await examined(undefined, 'stray');
+    lambda.define('us-east-1', { ...options, name: `muster-${spec.name}` });
+    lambda.define('us-west-2', { ...options, name: `muster-${spec.name}` });
+    const report = await examined();
     const what = notWell(report).map((each) => each.what);
     expect(what).toContain("Muster's functions are in us-east-1, which is home");
-    expect(what.join('\n')).toMatch(/functions are missing in us-west-2: stray-/);
+    expect(what.join('\n')).toMatch(/functions are missing in us-west-2: muster-/);
   });
 });

@@ -26,7 +26,7 @@ test('doctor checks the applications of a draft muster.yaml that has no Slack id
     .replace(/^( {2}(?:team_id|app_id|channel):).*/gm, '$1 # FILL IN: the id')
     .replace(/^people:.*\n(?: .*\n)+/m, 'people: # FILL IN: at least two\n');
   await writeFile(file, draft);
-  const { findings, verdict } = await runDoctor(parseConfig(draft), file, 'muster', true);
+  const { findings, verdict } = await runDoctor(parseConfig(draft), file, true);
   expect(findings).toContainEqual(expect.objectContaining({ area: 'application shop', status: 'ok' }));
   expect(verdict.reasons.map(({ what }) => what)).toEqual(
     ['slack.team_id', 'slack.app_id', 'slack.channel', 'people'].map((key) => expect.stringContaining(key)),
@@ -34,18 +34,18 @@ test('doctor checks the applications of a draft muster.yaml that has no Slack id
   expect(verdict.notChecked.join()).toMatch(/the results of drills.*the health endpoint/);
 });
 
-const openOwnLedger = () => openLedger(STANDBY, 'muster-ledger', 'alias/muster-ledger');
+const openOwnLedger = () => openLedger(STANDBY, 'alias/muster-ledger');
 
 /** `ready` decides the exit status. */
 async function readResult({ isBeforeDeploy = false } = {}) {
-  const report = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster', isBeforeDeploy);
+  const report = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', isBeforeDeploy);
   return [report.ready, formatDoctorReport(report, { isVerbose: true }).split('\n').at(-1)];
 }
 
 test('doctor reports that monitoring saw the standby’s health endpoint fail', async () => {
   const placement = { ...buildPlacement({ standby: 'failing' }), at: new Date().toISOString() };
   await recordPlacement(openOwnLedger(), 'shop', placement);
-  const { findings } = await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster');
+  const { findings } = await runDoctor(parseConfig(cli.yaml), 'muster.yaml');
   expect(findings.filter(({ area, status }) => area.startsWith('application') && status === 'unknown')).toEqual([
     expect.objectContaining({
       area: 'application shop',
@@ -102,6 +102,6 @@ test('after the change to `stop`, doctor keeps only the recorded findings that i
       since: new Date().toISOString(),
     })),
   );
-  const { findings } = await judgeApplications(cli.config, toDeploymentTarget(cli.config, 'muster'));
+  const { findings } = await judgeApplications(cli.config, toDeploymentTarget(cli.config));
   expect(findings.flatMap(({ status, what }) => (status === 'bad' ? what : []))).toEqual(['flag-bucket']);
 });

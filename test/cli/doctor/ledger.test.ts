@@ -13,7 +13,7 @@ test.each(['notify', 'archive'])('doctor finds that %s still reads the stream of
       })),
     }),
   });
-  const findings = await Promise.all(startLedgerChecks({ prefix: 'muster', region: 'us-west-2' } as DeploymentTarget));
+  const findings = await Promise.all(startLedgerChecks({ region: 'us-west-2' } as DeploymentTarget));
   expect(findings.flat().filter(({ what }) => what.includes('does not reach'))).toMatchObject([
     {
       what: `the ledger's stream does not reach ${name} (its mapping reads an earlier stream)`,

@@ -10,7 +10,7 @@ import { createContext } from '../doctor-checks.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const target = { prefix: 'muster', region: 'us-west-2', homeRegions: [] };
+const target = { region: 'us-west-2', homeRegions: [] };
 const everything = [...MAIN_FUNCTIONS.map(({ name }) => name), 'flag-endpoint-shop', 'await-check'].map((name) => ({
   FunctionName: `muster-${name}`,
 }));

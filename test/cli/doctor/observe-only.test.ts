@@ -13,7 +13,7 @@ import { fileOf } from '../../sim/small-file.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const TARGET = { prefix: 'muster', region: 'eu-central-1', homeRegions: [] };
+const TARGET = { region: 'eu-central-1', homeRegions: [] };
 const FULL = withObserveMode(fileOf());
 const TRIAL = withObserveOnly(FULL);
 
@@ -56,7 +56,7 @@ test.each([
 
 test('doctor tells a trial that was not deployed again from a deployment that lost a function', () => {
   const describe = (config: Config, functions: readonly object[]) =>
-    evaluateFunctions(config, TARGET.prefix, TARGET.region, functions)[0]?.what;
+    evaluateFunctions(config, TARGET.region, functions)[0]?.what;
   expect(describe(TRIAL, listFunctions(TRIAL))).toBe('all 19 functions are in eu-central-1');
   expect(describe(FULL, listFunctions(TRIAL))).toMatch(/^muster.yaml has no deployment.observeOnly/);
   expect(describe(FULL, listFunctions(FULL).slice(1))).toMatch(/^1 of \d+ functions are missing/);

@@ -6,7 +6,7 @@ type Request = { readonly method: string; readonly headers: Record<string, strin
 
 function checkWith(answer: (request: Request) => Promise<Response>): ReturnType<typeof checkReceiverRoute> {
   vi.stubGlobal('fetch', (_: string, request: Request) => answer(request));
-  return checkReceiverRoute('https://receiver.test/', { prefix: 'muster', region: 'us-west-2', homeRegions: [] });
+  return checkReceiverRoute('https://receiver.test/', { region: 'us-west-2', homeRegions: [] });
 }
 afterEach(() => vi.unstubAllGlobals());
 

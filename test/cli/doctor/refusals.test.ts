@@ -68,7 +68,7 @@ async function check({ aws, account = '111122223333', observeOnly, isRunning, li
   const { config } = parsed.value;
   const value = { ...parsed.value, config: { ...config, deployment: { ...config.deployment, observeOnly } } };
   const file = join(createRepository({ tool: '2.1149.0', library }), 'muster.yaml');
-  const report = await runDoctor({ ...parsed, value } as typeof parsed, file, 'muster', true);
+  const report = await runDoctor({ ...parsed, value } as typeof parsed, file, true);
   expect(calls.filter(({ name }) => !/^(Get|List|Describe)/.test(name))).toEqual([]);
   return report;
 }

@@ -20,7 +20,7 @@ afterAll(() => cli.close());
 
 test('doctor warns unless the heartbeat alarm at home notifies someone', async () => {
   const { config, services } = cli.world;
-  const target = { prefix: 'muster', region: 'us-west-2', homeRegions: ['us-east-1'] };
+  const target = { region: 'us-west-2', homeRegions: ['us-east-1'] };
   const check = (deployment = config.deployment) => checkHeartbeat({ ...config, deployment }, target, 'us-east-1');
   expect(await check()).toMatchObject([{ status: 'warn', todo: 'npx cdk deploy Home-us-east-1' }]);
   const TopicArn = services.sns.seedTopic('us-east-1', 'muster-heartbeat');
@@ -40,29 +40,26 @@ test('doctor warns unless the heartbeat alarm at home notifies someone', async (
 });
 
 describe('the runbooks at home', () => {
-  const check = (prefix = 'muster') =>
-    checkHomeRunbooks(
-      cli.world.config,
-      ACCOUNT,
-      { prefix, region: 'us-west-2', homeRegions: ['us-east-1'] },
-      'us-east-1',
-    );
+  const check = () =>
+    checkHomeRunbooks(cli.world.config, ACCOUNT, { region: 'us-west-2', homeRegions: ['us-east-1'] }, 'us-east-1');
 
   test('doctor warns until the daily copy of the runbooks exists', async () => {
-    expect((await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster')).findings).toContainEqual(
+    expect((await runDoctor(parseConfig(cli.yaml), 'muster.yaml')).findings).toContainEqual(
       expect.objectContaining({ status: 'warn', what: 'us-east-1 has no copy of the runbook of shop' }),
     );
     for (const { name } of renderRunbook(cli.world.config, 'shop')) {
-      const input = { Bucket: getRunbookBucketName('muster', ACCOUNT, 'us-east-1'), Key: `shop/${name}`, Body: name };
+      const input = { Bucket: getRunbookBucketName(ACCOUNT, 'us-east-1'), Key: `shop/${name}`, Body: name };
       await new S3Client({ region: 'us-east-1' }).send(new PutObjectCommand(input));
     }
     expect(await check()).toMatchObject([{ status: 'ok' }]);
   });
 
   test('doctor warns if it cannot list the runbook bucket in the home region', async () => {
-    expect(await check('other')).toMatchObject([
+    const restore = cli.world.services.s3.deleteBucket(getRunbookBucketName(ACCOUNT, 'us-east-1'));
+    expect(await check()).toMatchObject([
       { status: 'warn', todo: expect.stringContaining('npx cdk deploy Home-us-east-1') },
     ]);
+    restore();
     cli.deny = ({ service }) => service === 's3';
     expect(await check()).toMatchObject([{ status: 'warn', what: expect.stringContaining('s3:ListBucket') }]);
   });

@@ -14,7 +14,7 @@ beforeEach(() => void vi.useFakeTimers({ now: new Date(START_TIME) }));
 afterEach(() => void vi.useRealTimers());
 
 test('applications whose records arrive in different minutes get the same advice, so that it is printed once', async () => {
-  const pending = judgeApplications(buildTestConfig(), { prefix: 'muster', region: STANDBY, homeRegions: [HOME] });
+  const pending = judgeApplications(buildTestConfig(), { region: STANDBY, homeRegions: [HOME] });
   await vi.runAllTimersAsync();
 
   const waits = (await pending).findings.filter(({ what }) => what === 'the hourly checks have not run yet');

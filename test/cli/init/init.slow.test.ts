@@ -6,20 +6,21 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { initWithTerminal } from '../../../cli/init/init.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { buildPackage } from '../../../scripts/build-cli.ts';
-import { type CliWorld, openCliWorld } from '../world.ts';
+import { type CliWorld, openCliWorld, openUndeployedCliWorld } from '../world.ts';
 
 const REGIONS = ['--home', 'us-east-1', '--standby', 'us-west-2'];
 const SLACK = ['--team', 'T0MUSTER1', '--channel', 'C0INCIDENT'];
 const PEOPLE = ['--approver', 'Ana Souza:U0ANA,U0ANA2', '--approver', 'José Luís:U0BO'];
-/** The world has a Muster already, which a new file would replace. Under another prefix, it has none. */
-const BEFORE_FIRST_DEPLOY = ['--before-deploy', '--prefix', 'first'];
 let cli: CliWorld;
+/** The world of `cli` has a Muster already, which a new file would replace. This one has none. */
+let undeployed: CliWorld;
 
 beforeAll(async () => {
   cli = await openCliWorld();
+  undeployed = await openUndeployedCliWorld();
   Object.assign(process.env, cli.environment);
 });
-afterAll(() => cli.close());
+afterAll(() => Promise.all([cli.close(), undeployed.close()]));
 
 const written = async (file: string) => {
   const result = parseConfig(await readFile(join(cli.folder, file), 'utf8'));
@@ -34,7 +35,7 @@ describe('non-interactive init', () => {
     const said = await cli.muster([...args, 'drill']);
     expect(said.out).toMatch(/Next:\n.* rehearse --config .*\n.* doctor --before-deploy --config '?drill.yaml/);
     expect((await written('drill.yaml')).applications['shop']?.mode).toBe('drill');
-    const doctor = await cli.muster(['doctor', ...BEFORE_FIRST_DEPLOY, '--config', 'drill.yaml']);
+    const doctor = await cli.muster(['doctor', '--before-deploy', '--config', 'drill.yaml'], undeployed.environment);
     expect(doctor).toMatchObject({ status: 0, out: expect.stringContaining('cannot wait for an outage') });
   });
 
@@ -167,11 +168,11 @@ describe('init without Slack ids', () => {
       'people.bo.slack',
       'people.chen.slack',
     ];
-    for (const [flags, lines, status] of [
-      [[], keys.map((key) => `  ✗ ${key} is still the placeholder`), 1],
-      [BEFORE_FIRST_DEPLOY, ['  ! Slack is not connected yet'], 0],
+    for (const [{ environment }, flags, lines, status] of [
+      [cli, [], keys.map((key) => `  ✗ ${key} is still the placeholder`), 1],
+      [undeployed, ['--before-deploy'], ['  ! Slack is not connected yet'], 0],
     ] as const) {
-      const doctor = await cli.muster(['doctor', '--verbose', '--config', 'open.yaml', ...flags]);
+      const doctor = await cli.muster(['doctor', '--verbose', '--config', 'open.yaml', ...flags], environment);
       expect(doctor.out.match(/^ {2}. (\S+ is still the placeholder|Slack is not connected.*)$/gm)).toEqual(lines);
       expect(doctor.status).toBe(status);
     }

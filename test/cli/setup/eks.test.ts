@@ -34,7 +34,7 @@ async function setUp(): Promise<readonly [number, string]> {
     config: parse(FILE),
     configFile: 'muster.yaml',
     account: '111122223333',
-    target: { prefix: 'muster', region: 'eu-central-1', homeRegions: ['eu-west-1'] },
+    target: { region: 'eu-central-1', homeRegions: ['eu-west-1'] },
     flags: { 'no-deploy': true },
     prompt: undefined,
     timer: { now_ms: () => 0, sleep: async () => undefined },

@@ -11,7 +11,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-const TARGET = { prefix: 'muster', region: 'us-west-2', homeRegions: [] };
+const TARGET = { region: 'us-west-2', homeRegions: [] };
 const OTHER_FUNCTIONS = ['muster-flag-endpoint-shop', 'muster-await-check', 'muster-eks-set-shop', 'muster-smoke-test'];
 const withFunctions = (...names: readonly string[]): Record<string, FakeAwsAnswer> => ({
   ListFunctions: { Functions: names.map((FunctionName) => ({ FunctionName })) },
@@ -68,7 +68,7 @@ test('setup notices the wrong account beside functions of other stacks', async (
 test('doctor takes neither another stack nor a team’s function for Muster', async () => {
   fakeAws({ ...EMPTY_ACCOUNT, ...withFunctions(...OTHER_FUNCTIONS) });
   expect(await isPossiblyDeployed(TARGET)).toBe(false);
-  const functions = await listDeployedFunctions(TARGET.region, TARGET.prefix);
+  const functions = await listDeployedFunctions(TARGET.region);
   expect(functions.map(({ FunctionName }) => FunctionName)).toEqual(OTHER_FUNCTIONS.slice(0, -1));
 });
 

@@ -58,7 +58,7 @@ async function play(stage: (context: SetupContext) => Promise<unknown>, run: Run
     config: buildTestConfig(),
     configFile: join(folder, 'muster.yaml'),
     account: '111122223333',
-    target: { prefix: 'muster', region: 'us-west-2', homeRegions: homes },
+    target: { region: 'us-west-2', homeRegions: homes },
     flags,
     prompt: answer === undefined ? undefined : prompt,
   };

@@ -11,7 +11,7 @@ test('a missing role is reported with the command that deploys its own stack', a
   const [appName, app] = Object.entries(config.applications)[0] ?? expect.unreachable();
   const read: CheckContext['read'] = ({ ifMissing }) =>
     Promise.reject(new ReadError('absent', '', ifMissing?.what ?? '', ifMissing?.fix ?? ''));
-  const means = { partition: 'aws', account: '111122223333', prefix: 'muster', rights: listPromoteRights(config) };
+  const means = { partition: 'aws', account: '111122223333', rights: listPromoteRights(config) };
   const outcomes = await ownRightsCheck.run({ app, appName, read, readMusterAccount: read, means } as CheckContext);
   const text = outcomes.map((outcome) => JSON.stringify(outcome)).join('\n');
   expect(text).toMatch(/role muster-command.*run npx cdk deploy Muster\./);

@@ -8,7 +8,7 @@ import { denyChanges, denyForeignAppends } from '../../../infra/grants/ledger-po
 import { evaluate } from '../../../simulator/aws/policy-evaluator.ts';
 
 const account = '111122223333';
-const deployment = createDeploymentTarget(await loadConfigOrExample(), 'muster');
+const deployment = createDeploymentTarget(await loadConfigOrExample());
 const TABLE_POLICY = fillPlaceholders([denyChanges(deployment), denyForeignAppends(deployment)], {
   partition: 'aws',
   account,

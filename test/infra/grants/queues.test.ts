@@ -7,7 +7,7 @@ import { SHOP_WITH_QUEUE } from '../../core/jobs.ts';
 import { readIamAction } from '../iam-actions.ts';
 
 const listGrants = (shop = SHOP_WITH_QUEUE) =>
-  allowForwardMessages(createDeploymentTarget({ ...buildTestConfig(), applications: { shop } }, 'muster'));
+  allowForwardMessages(createDeploymentTarget({ ...buildTestConfig(), applications: { shop } }));
 
 test('IAM knows each action for jobs, with its resource and its condition', async () => {
   const rights = listGrants().flatMap((grant) => grant.actions.map((action) => ({ ...grant, action })));

@@ -12,7 +12,7 @@ const FILE = buildShape(['aurora', 'ecs', 'stop']);
 
 const listAssumers = (config: Config): readonly string[] =>
   MAIN_FUNCTIONS.flatMap((spec) =>
-    getFunctionGrants(spec, createDeploymentTarget(config, 'muster'), ARN_STAND_INS)
+    getFunctionGrants(spec, createDeploymentTarget(config), ARN_STAND_INS)
       .filter(({ actions }) => actions.includes('sts:AssumeRole'))
       .map(({ resources }) => `${spec.name} ${resources.join()}`),
   );

@@ -14,7 +14,6 @@ beforeEach(() => {
     AWS_ACCESS_KEY_ID: 'own',
     AWS_SECRET_ACCESS_KEY: 'own',
     AWS_LAMBDA_FUNCTION_NAME: 'muster-step-verify',
-    MUSTER_PREFIX: 'muster',
     MUSTER_TABLE: 't',
     MUSTER_MAC_KEY_ID: 'k',
     MUSTER_SIGNING_SECRET_ID: 's',
@@ -149,7 +148,6 @@ describe('the environment of a function', () => {
   test('readEnvironment reads its settings from the expected variables', async () => {
     const { readEnvironment } = await import('../../../lambdas/base/environment.ts');
     expect(readEnvironment()).toEqual({
-      prefix: 'muster',
       region: 'us-west-2',
       ledgerTableName: 't',
       macKeyId: 'k',

@@ -12,7 +12,7 @@ export const FILES = { kind: 's3-bucket', home: 'files-use1', standby: 'files-us
 export const CARTS = { kind: 'dynamodb-table', name: 'carts' } as const;
 
 export function stubEnvironment(): void {
-  for (const name of ['PREFIX', 'TABLE', 'MAC_KEY_ID', 'SIGNING_SECRET_ID', 'BOT_TOKEN_ID', 'SELF_TEST_KEY_ID'])
+  for (const name of ['TABLE', 'MAC_KEY_ID', 'SIGNING_SECRET_ID', 'BOT_TOKEN_ID', 'SELF_TEST_KEY_ID'])
     vi.stubEnv(`MUSTER_${name}`, 'muster');
   vi.stubEnv('MUSTER_MACHINES', MACHINES);
   vi.stubEnv('AWS_REGION', STANDBY);

@@ -23,7 +23,6 @@ const handlers = {
 const MACHINES = 'arn:aws:states:us-west-2:1:stateMachine:muster';
 const ENV = {
   AWS_REGION: 'us-west-2',
-  MUSTER_PREFIX: 'muster',
   MUSTER_TABLE: 'muster-ledger',
   MUSTER_MAC_KEY_ID: 'k',
   MUSTER_SIGNING_SECRET_ID: 's',

@@ -26,7 +26,7 @@ test('only permitted functions read the verify.headers secret during a cross-acc
     ({ input }) => (input as { SecretId?: string } | undefined)?.SecretId === 'shop/muster-headers',
   );
   const readers = [...new Set(reads.map(({ caller }) => caller.name.replace('muster-', '')))];
-  const deployment = createDeploymentTarget(config, 'muster');
+  const deployment = createDeploymentTarget(config);
   expect(readers).toEqual(expect.arrayContaining(['watch', 'step-verify']));
   expect(readers.filter((reader) => allowReadSecretHeaders(reader, deployment).length === 0)).toEqual([]);
   expect(new Set(reads.map(({ caller, region }) => `${region} ${caller.role?.accountId}`))).toEqual(
@@ -45,7 +45,7 @@ test.each(CLOSURES)(
     const { result, world } = await rehearseOrThrow({ scenario, seed: '1', config, artifacts });
     expect(result).toMatchObject({ outcome: 'succeeded', world: { trafficRegion: 'eu-west-1' } });
     expect(result.steps.find(({ id }) => id === 'verify')?.detail).not.toContain('NOT CHECKED');
-    const deployment = createDeploymentTarget(config, 'muster');
+    const deployment = createDeploymentTarget(config);
     const listCallers = (isWanted: (call: (typeof world.calls)[number]) => boolean) => {
       const names = new Set(world.calls.filter(isWanted).map(({ caller }) => caller.name));
       const callers = MAIN_FUNCTIONS.filter(({ name }) => names.has(`muster-${name}`));

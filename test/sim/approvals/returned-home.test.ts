@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { NAME_PREFIX } from '../../../core/base/names.ts';
 import { approveEach, measureWrites, press, waitForEndOrQuestion } from '../exits/steps.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
@@ -8,7 +9,7 @@ const BO = { account: 'U0BO' };
 /** Lambda throttles these steps of an approved rescue. The lost home returns while they are paused. */
 async function returnDuringPause(story: Story, steps: readonly string[]): Promise<void> {
   const { deployment, lambda } = story.world;
-  const names = steps.map((step) => `${deployment.prefix}-step-${step}`);
+  const names = steps.map((step) => `${NAME_PREFIX}-step-${step}`);
   story.setHomeServes(false);
   await story.wait(2);
   await story.ask('promote shop');

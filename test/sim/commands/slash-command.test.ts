@@ -76,8 +76,8 @@ test('with a custom slash command, no reply mentions /dr, in Slack or in a termi
 test('with a custom slash command, no exported runbook mentions /dr', async () => {
   const { world, play } = stage;
   const { region } = world.deployment;
-  await play(() => world.lambda.invoke(region, getDeployedFunctionName('muster', 'archive'), {}));
-  const bucket = getRunbookBucketName('muster', ACCOUNT, region);
+  await play(() => world.lambda.invoke(region, getDeployedFunctionName('archive'), {}));
+  const bucket = getRunbookBucketName(ACCOUNT, region);
   const files = world.services.s3
     .keys(bucket)
     .map((key) => new TextDecoder().decode(world.services.s3.read(bucket, key)));

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
+import { NAME_PREFIX } from '../../../core/base/names.ts';
 import type { StepId } from '../../../core/engine/runner/steps.ts';
 import { failApi, failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import type { Trouble } from '../../../sandbox/explorer/stage.ts';
@@ -54,7 +55,7 @@ async function expectMoveAfterApproval(story: Story, roundCount: number) {
 
 const FENCE_CRASHES: Trouble = {
   begin: ({ world: { deployment, lambda } }) => {
-    const name = `${deployment.prefix}-step-fence`;
+    const name = `${NAME_PREFIX}-step-fence`;
     lambda.refuse(deployment.region, name, 'throttled');
     return () => lambda.refuse(deployment.region, name, undefined);
   },

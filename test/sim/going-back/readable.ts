@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { expect } from 'vitest';
-import { getDeployedNames } from '../../../cli/doctor/deployment-target.ts';
+import { MAC_KEY_ALIAS } from '../../../core/base/names.ts';
 import { verifyMac } from '../../../lambdas/engine/macs.ts';
 import type { Story } from '../stories/story.ts';
 import { importPrevious } from './releases.ts';
@@ -28,7 +28,7 @@ async function verifyLedger(story: Story): Promise<string[]> {
       async *readItems(stream) {
         yield (records.get(stream) ?? []).map(({ event, body, mac }) => ({ ...event, body, mac }));
       },
-      hasValidMac: (record) => verifyMac(kms as never, getDeployedNames(deployment.prefix).macKeyAlias, record),
+      hasValidMac: (record) => verifyMac(kms as never, `alias/${MAC_KEY_ALIAS}`, record),
     },
     deployment.region,
   );

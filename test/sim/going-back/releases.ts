@@ -53,6 +53,7 @@ async function loadPreviousArtifacts(text: string): Promise<Artifacts> {
     bundles: readFolder('dist/direct', '.cjs'),
     machines: readFolder('statemachines', '.asl.json'),
     constants: { MUSTER_CONFIG: JSON.stringify(config), MUSTER_RIGHTS: formatRightsConstant(config) },
+    variables: { MUSTER_PREFIX: 'muster' },
   };
 }
 

@@ -82,7 +82,7 @@ export async function deployNewHome(stay: Stay, next: Config, override?: string)
       ? { kind: 'error', latency_ms: 20, status: 403, code: 'AccessDenied', message: 'not authorized' }
       : undefined,
   );
-  const name = getRunbookBucketName(world.deployment.prefix, ACCOUNT, getShop(next).home);
+  const name = getRunbookBucketName(ACCOUNT, getShop(next).home);
   world.services.s3.seedBucket({ name, region: getShop(next).home, versioning: 'Enabled' });
   stay.world = { ...world, config: next };
 }
@@ -137,8 +137,7 @@ export async function replaceMuster(stay: Stay, config: Config, artifacts: Artif
   const { accounts, clock, network, random, services, slack, stepFunctions } = world;
   await stay.turnSchedules('DISABLED');
   await stay.wait(2);
-  for (const region of [app.home, app.standby])
-    services.s3.deleteBucket(getRunbookBucketName(world.deployment.prefix, ACCOUNT, region));
+  for (const region of [app.home, app.standby]) services.s3.deleteBucket(getRunbookBucketName(ACCOUNT, region));
   services.s3.deleteBucket('muster-archive');
   const callIn = (region: string) => stay.createCall(region);
   const deployment = deployMuster(config, artifacts, slack.workspace.spec, {

@@ -25,7 +25,7 @@ async function askDoctor({ application, configFile }: LaptopTask): Promise<strin
   const config = await loadConfigFile(configFile);
   const isOwn = ({ area }: { readonly area: string }): boolean => area === `application ${application}`;
   const checked = (await checkApplications(config, '111122223333', true)).filter(isOwn);
-  const recorded = (await judgeApplications(config, toDeploymentTarget(config, 'muster'))).findings.filter(isOwn);
+  const recorded = (await judgeApplications(config, toDeploymentTarget(config))).findings.filter(isOwn);
   const { answer } = createDoctorReport([...checked, ...recorded], '').verdict;
   return answer === 'ready' && recorded.length > 0 ? 'warns' : answer;
 }

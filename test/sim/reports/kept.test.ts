@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { NAME_PREFIX } from '../../../core/base/names.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
@@ -37,7 +38,7 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
       failCalls(world, {
         how: 'hang',
         isHit: ({ caller, service }) =>
-          caller.name === `${world.deployment.prefix}-watch` && /^(cloudwatch|rds|ecs|elastic|s3)/.test(service),
+          caller.name === `${NAME_PREFIX}-watch` && /^(cloudwatch|rds|ecs|elastic|s3)/.test(service),
       }),
     userRegion: HOME,
   },

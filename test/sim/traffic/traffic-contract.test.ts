@@ -67,7 +67,7 @@ async function setUp(variant: ShopVariant) {
     allowTrafficAccess(
       accesses,
       (one) => one.traffic.record === app.traffic.record,
-    )(createDeploymentTarget(config, 'muster')).flatMap(({ actions }) => actions);
+    )(createDeploymentTarget(config)).flatMap(({ actions }) => actions);
   const readSets = () => play(readRecordSets(app));
   return { ...stage, calls, away, getMove, observeAway, observeBack, apply, listGranted, readSets };
 }

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../../base/config/schema.ts';
-import { getHeartbeatName } from '../../../base/heartbeat.ts';
+import { HEARTBEAT_NAME } from '../../../base/heartbeat.ts';
 import { mayMove } from '../../../base/mode.ts';
 import {
   type CheckOutcome,
@@ -109,10 +109,10 @@ async function checkPagingTopic(read: ReadAws, topicArn: string): Promise<CheckO
 /** Only home's alarm can report the loss of the standby region, where Muster and, after a promote, the users are. */
 async function checkHeartbeatTopic(
   read: ReadAws,
-  { partition, account, prefix }: Means,
+  { partition, account }: Means,
   { home, standby }: ApplicationConfig,
 ): Promise<readonly CheckOutcome[]> {
-  const name = getHeartbeatName(prefix);
+  const name = HEARTBEAT_NAME;
   const topicArn = `arn:${partition}:sns:${home}:${account}:${name}`;
   const topic = await readTopic(read, home, topicArn);
   const warnOf = (id: string, what: string, fix: string): CheckOutcome =>

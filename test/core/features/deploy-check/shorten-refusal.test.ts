@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { formatDeployCheckFailure } from '../../../../core/features/deploy-check/deploys.ts';
 import { shortenRefusal } from '../../../../core/features/deploy-check/shorten-refusal.ts';
 
-const TARGET = { region: 'us-west-2', prefix: 'muster' };
+const TARGET = { region: 'us-west-2' };
 
 test('a long error of AWS leaves its cause, the advice and the command whole', () => {
   const refusal = formatDeployCheckFailure(`AccessDeniedException: ${'word '.repeat(300)}with an explicit deny`);

@@ -14,7 +14,7 @@ const ON_EC2: Partial<CheckContext> = {
   app: { ...APP, services: [{ kind: 'ec2', name: 'web', home: { group: 'a' }, standby: { group: 'b' }, ...COUNTS }] },
 };
 const HOURLY: Partial<CheckContext> = {
-  means: { askedBy: 'readiness', partition: 'aws', account: '111122223333', prefix: 'muster', rights: 'not-due' },
+  means: { askedBy: 'readiness', partition: 'aws', account: '111122223333', rights: 'not-due' },
 };
 
 const compare = (answers: Answers, context: Partial<CheckContext> = {}) =>

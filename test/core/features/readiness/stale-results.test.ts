@@ -38,10 +38,10 @@ test('the message names the armed applications, and the log', () => {
     const armed = { ...getShop(), armed: { veto_s: 120, maxLoss_s: 300 } };
     const entries = Array.from({ length: 12 }, (_, nth) => [`app${nth}`, nth < armedCount ? armed : getShop()]);
     const config = { applications: Object.fromEntries(entries) };
-    return formatStaleResults(config, { region: 'us-west-2', prefix: 'dr' }, toTime('10:53'));
+    return formatStaleResults(config, { region: 'us-west-2' }, toTime('10:53'));
   };
 
   expect(format(7)).toContain('failover of app0, app1, app2, app3, app4 and 2 more is blocked');
   expect(format(0)).not.toContain('failover');
-  expect(format(0)).toContain('--region us-west-2 --log-group-name /aws/lambda/dr-readiness');
+  expect(format(0)).toContain('--region us-west-2 --log-group-name /aws/lambda/muster-readiness');
 });

@@ -58,7 +58,7 @@ function startStep(base: Partial<Step> = {}) {
       const { world } = setUpLedger(events, START_S + time_s);
       const read = () => world.ledger.read(world.ledger.op(OPERATION_ID));
       const { length } = await read();
-      const environment = { ...world.environment, prefix: 'muster', region: STANDBY };
+      const environment = { ...world.environment, region: STANDBY };
       await runStep({ ...plain, ...base, ...more }, { operation: OPERATION_ID, step }, { ...world, environment });
       for (const { event } of (await read()).slice(length)) {
         const { type, by, data } = event;

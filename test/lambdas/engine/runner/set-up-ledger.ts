@@ -56,7 +56,6 @@ export function setUpLedger(
     },
   };
   const environment = {
-    prefix: '',
     region: '',
     ledgerTableName: '',
     macKeyId: '',

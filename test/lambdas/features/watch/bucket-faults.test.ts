@@ -12,15 +12,7 @@ afterEach(() => {
 
 const app = { ...getShop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
 const stateMachineArnPrefix = 'arn:aws:states:us-west-2:111122223333:stateMachine:muster';
-const VARIABLES = [
-  'PREFIX',
-  'TABLE',
-  'MAC_KEY_ID',
-  'SIGNING_SECRET_ID',
-  'BOT_TOKEN_ID',
-  'SELF_TEST_KEY_ID',
-  'MACHINES',
-];
+const VARIABLES = ['TABLE', 'MAC_KEY_ID', 'SIGNING_SECRET_ID', 'BOT_TOKEN_ID', 'SELF_TEST_KEY_ID', 'MACHINES'];
 
 const failures = (count: number) => ({ MetricDataResults: [{ Id: 'm0', Values: [count], Timestamps: [new Date()] }] });
 const jobs = (Description: string, NumberOfTasksSucceeded: number, NumberOfTasksFailed = 0) => ({

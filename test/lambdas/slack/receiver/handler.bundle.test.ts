@@ -47,7 +47,6 @@ function receiverWorld(plays: Partial<Record<Host, Play>> = {}): World {
   };
   const world = createWorld({ send: (request) => all[hostOf(request)](request) });
   const environment = {
-    MUSTER_PREFIX: 'muster',
     MUSTER_SIGNING_SECRET_ID: 'signing',
     MUSTER_BOT_TOKEN_ID: 'token',
     MUSTER_SELF_TEST_KEY_ID: 'self-test',

@@ -42,7 +42,6 @@ export class SlackWorld {
     AWS_ACCESS_KEY_ID: 'AKIDEXAMPLE',
     AWS_SECRET_ACCESS_KEY: 'example',
     AWS_SESSION_TOKEN: 'session',
-    MUSTER_PREFIX: 'muster',
     MUSTER_SIGNING_SECRET_ID: 'signing',
     MUSTER_BOT_TOKEN_ID: 'token',
     MUSTER_SELF_TEST_KEY_ID: 'self-test',

@@ -126,7 +126,7 @@ test.each(['denied', 'silent', 'absent'] as const)('a simulation that is %s is n
 });
 
 test('the run after a move waits for no simulation, and keeps an earlier warning', async () => {
-  const means = { askedBy: 'readiness', partition: 'aws', account: '1', prefix: 'muster', rights: 'not-due' } as const;
+  const means = { askedBy: 'readiness', partition: 'aws', account: '1', rights: 'not-due' } as const;
   const afterMove: ReadinessCheck = {
     ...executionRolesCheck,
     run: (context) => executionRolesCheck.run({ ...context, means }),

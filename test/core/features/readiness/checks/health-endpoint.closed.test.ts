@@ -44,7 +44,7 @@ test.each([
   ['readiness', 'silent', 'call', 'unknown'],
   ['readiness', 'silent', 'secretsmanager:GetSecretValue@us-west-2 DecryptionFailure', 'fail'],
 ] as const)('when %s cannot read the secret (%s, %s), the verdict is `%s`', async (askedBy, why, id, verdict) => {
-  const means = { askedBy, partition: 'aws', account: '111122223333', prefix: 'muster', rights: [] };
+  const means = { askedBy, partition: 'aws', account: '111122223333', rights: [] };
   const read = () => Promise.reject(new ReadError(why, id, why, 'wait'));
   expect(await run(secretHeadersCheck, { means, read })).toMatchObject([{ verdict }]);
 });

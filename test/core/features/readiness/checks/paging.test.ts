@@ -36,7 +36,7 @@ async function check(pages: Topic, heartbeat: Topic, app = SHOP, previous = EMPT
   const outcomes = await pagingCheck.run({
     app,
     paging: { topicArn: Object.keys(topics)[0] },
-    means: { partition: 'aws', account: '111122223333', prefix: 'muster' },
+    means: { partition: 'aws', account: '111122223333' },
     readMusterAccount: read,
   } as CheckContext);
   const results: CheckRunResults = new Map([
