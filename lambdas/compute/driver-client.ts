@@ -4,7 +4,7 @@ import { type DriverService, identifyService, pinDeployment } from '../../core/c
 import { countHealthyTargets } from '../aws/targets.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { observeCountDriver, setDriver } from '../drivers/invoke.ts';
-import { type ComputeClient, createServicePartReader, observeServiceTargets } from './client.ts';
+import { awaitServiceAndPart, type ComputeClient, createServicePartReader, observeServiceTargets } from './client.ts';
 
 /** Creates the client for a service that a driver manages. The driver's Lambda functions run in the service's region. */
 export function createDriverClient(
@@ -22,12 +22,13 @@ export function createDriverClient(
     targetGroupArn: string | undefined,
   ): ReturnType<ComputeClient['observe']> => {
     const { readPart, getUnreadPartsField } = createServicePartReader(scope);
-    const [{ desired, ready, present, restingMin, neighbours, min, max, managedBy }, targets] = await Promise.all([
-      observeCountDriver(address, identity),
-      scope === 'left' || targetGroupArn === undefined
-        ? undefined
-        : readPart('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
-    ]);
+    const [{ desired, ready, present, restingMin, neighbours, min, max, managedBy }, targets] =
+      await awaitServiceAndPart(
+        observeCountDriver(address, identity),
+        scope === 'left' || targetGroupArn === undefined
+          ? undefined
+          : readPart('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
+      );
     const mayHaveTargets = targets?.some(({ hasDraining, registered }) => hasDraining || registered.length > 0) ?? true;
     return {
       name: service.name,

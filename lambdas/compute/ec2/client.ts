@@ -19,7 +19,7 @@ import { listHealthyTargetIds } from '../../aws/targets.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
 import { readJoinedPages } from '../../base/pages.ts';
-import { type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
+import { awaitServiceAndPart, type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
 
 const getAutoScalingClient = cachePerRegion(
   (region, options: ClientOptions) => new AutoScalingClient(createClientConfig(region, options)),
@@ -36,12 +36,12 @@ export function createEc2Client(
 
   const observe: ComputeClient['observe'] = async (scope) => {
     const { readPart, getUnreadPartsField } = createServicePartReader(scope);
-    const [answer, targets] = await Promise.all([
+    const [answer, targets] = await awaitServiceAndPart(
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined
         ? undefined
         : readPart('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
-    ]);
+    );
     const group = answer.AutoScalingGroups?.[0];
     if (group === undefined)
       throw createNotFoundError(`Auto Scaling group ${AutoScalingGroupName} in ${region} is missing`);

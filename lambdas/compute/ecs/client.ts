@@ -8,6 +8,7 @@ import { batchCalls } from '../../base/batch-calls.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
 import {
+  awaitServiceAndPart,
   type ComputeClient,
   createServicePartReader,
   type ObservationScope,
@@ -51,12 +52,12 @@ export function createEcsClient(
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
     const { readPart, getUnreadPartsField } = createServicePartReader(scope);
-    const [services, scalableTarget] = await Promise.all([
+    const [services, scalableTarget] = await awaitServiceAndPart(
       describeServices([ref.service]),
       previous === undefined || previous.unreadParts?.bounds !== undefined
         ? readPart('bounds', scaling.describeTarget(ref))
         : undefined,
-    ]);
+    );
     const ecsService = requireActiveService(services[0], ref, region);
     const { targetGroupArn } = ref;
     const targets =

@@ -33,10 +33,10 @@ const HEALTHY: Readonly<Record<string, FakeAwsAnswer>> = {
   Invoke: answerAsDriver({ desired: 6, ready: 6, present: 6 }),
 };
 
-/** Observes an application while one command fails. Returns the objections that a move with these needs gets. */
-async function observeFailure(words: ShapeWord[], command: string, answer: FakeAwsAnswer, needs?: readonly Need[]) {
+/** Observes an application while some commands fail. Returns the objections that a move with these needs gets. */
+async function observeFailure(words: ShapeWord[], failures: typeof HEALTHY, needs?: readonly Need[]) {
   const app = buildShape(words).applications['shop'] ?? expect.unreachable();
-  fakeAws({ ...HEALTHY, [command]: answer });
+  fakeAws({ ...HEALTHY, ...failures });
   const topology = await played(observeTopology('shop', app));
   const placement = toPlacement(topology, app);
   const move = { from: HOME, to: app.standby, needs: needs ?? listLikelyNeeds(app, false) };
@@ -57,7 +57,9 @@ test.each([
   ['fn', 'Invoke', 'the driver of web', 'driver', () => failAsDriver()],
   ['fn', 'Invoke', 'Lambda', 'Lambda', () => serverError()],
 ] as const)('with %s, a failure of %s is blamed on %s', async (kind, command, api, probeTitle, answer) => {
-  const { objections, probes } = await observeFailure([kind], command, answer, [{ api: 'compute', region: HOME }]);
+  const { objections, probes } = await observeFailure([kind], { [command]: answer }, [
+    { api: 'compute', region: HOME },
+  ]);
 
   expect(objections).toContain(`The move needs ${api} in ${HOME}, which fails`);
   expect(probes.filter(({ part, result }) => part === 'controlPlane' && result !== 'ok')).toMatchObject([
@@ -66,11 +68,27 @@ test.each([
 });
 
 test.each([
+  ['ecs', 'DescribeServices', 'DescribeScalableTargets', 'ECS'],
+  ['asg', 'DescribeAutoScalingGroups', 'DescribeTargetHealth', 'EC2 Auto Scaling'],
+  ['eks', 'Invoke', 'DescribeTargetHealth', 'Lambda'],
+  ['fn', 'Invoke', 'DescribeTargetHealth', 'Lambda'],
+] as const)('with %s, if %s fails later than %s, the move is still said to need %s', async (kind, own, other, api) => {
+  const failLater = () => new Promise<Error>((resolve) => setTimeout(() => resolve(serverError()), 200));
+  const failures = { [own]: failLater, [other]: serverError() };
+
+  const { objections } = await observeFailure([kind], failures, [{ api: 'compute', region: HOME }]);
+
+  expect(objections).toContain(`The move needs ${api} in ${HOME}, which fails`);
+});
+
+test.each([
   ['aurora', 'DescribeDBClusters'],
   ['aurora', 'DescribeDBInstances'],
   ['replica', 'DescribeDBInstances'],
 ] as const)('with %s, a failure of %s is blamed on RDS', async (kind, command) => {
-  const { objections } = await observeFailure([kind, 'ecs'], command, serverError(), [{ api: 'rds', region: HOME }]);
+  const { objections } = await observeFailure([kind, 'ecs'], { [command]: serverError() }, [
+    { api: 'rds', region: HOME },
+  ]);
   expect(objections).toContain(`The move needs RDS in ${HOME}, which fails`);
 });
 
@@ -81,6 +99,6 @@ test.each([
   ['switch', 'Invoke', 'Lambda', () => serverError()],
   ['name', 'ListResourceRecordSets', 'the Route 53 API', () => serverError()],
 ] as const)('with the switch %s, a failure of %s is blamed on %s', async (kind, command, api, answer) => {
-  const { objections } = await observeFailure(['ecs', kind], command, answer);
+  const { objections } = await observeFailure(['ecs', kind], { [command]: answer });
   expect(objections).toContain(`could not follow the move, because ${api} fails`);
 });
