@@ -99,7 +99,7 @@ async function readApproval(story: Story, name: string): Promise<readonly string
 
 test.each<[string, ShapeWord[][], name: string]>([
   ['Aurora', [AURORA], 'shop'],
-  ['a read replica', [['replica', 'ecs', 'record']], 'shop'],
+  ['a read replica', [['replica', 'ecs', 'record', 'fence']], 'shop'],
   ['a group', [AURORA, AURORA], 'all'],
 ])('the second approver reads the advice among the facts, until home has recovered: %s', async (_, shapes, name) => {
   const broken = await tellStory(buildShape(...shapes), async (story) => {
@@ -115,6 +115,19 @@ test.each<[string, ShapeWord[][], name: string]>([
     rollBack();
     await story.wait(3);
     for (const text of await readApproval(story, name)) expect(text).toMatch(/^(?!.*roll back first).*users again/s);
+  });
+  expect(broken).toEqual([]);
+});
+
+test('the second approver reads the advice after the loss if the standby is not ready', async () => {
+  const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
+    await story.begin('broken-release');
+    await story.wait(2);
+    await story.ask('promote shop');
+    for (const text of await readApproval(story, 'shop')) {
+      expect(text.split(ADVICE)).toHaveLength(2);
+      expect(text).toMatch(/NOT ready.*Data loss.*roll back first.*Method:/s);
+    }
   });
   expect(broken).toEqual([]);
 });
