@@ -1,4 +1,4 @@
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build, type BuildOptions as EsbuildOptions, type Metafile, type Plugin } from 'esbuild';
 import type { Config } from '../core/base/config/schema.ts';
@@ -70,10 +70,21 @@ export function buildLambdas({ outdir, only, plugins = [] }: BuildOptions): Prom
       plugins: [entryPoints, absentModules, ...plugins.map(({ plugin }) => plugin)],
     });
     await Promise.all(outputFiles.map(({ path, contents }) => writeWhole(path, contents)));
+    await removeFormerBundles(outdir);
     const bundles = bundlesOf(metafile, outdir, names);
     const sources = new Set(bundles.flatMap(({ inputs }) => inputs));
     return { result: bundles, inputs: [...sources, ...rules], outputs: bundles.map(({ file }) => file) };
   });
+}
+
+/**
+ * `npm pack` takes every bundle in the folder, also that of a function which no longer exists. The folder is never emptied,
+ * because another process may be reading or writing a current bundle.
+ */
+async function removeFormerBundles(outdir: string): Promise<void> {
+  const current = LAMBDA_BUNDLES.map((bundle) => `${bundle}.cjs`);
+  const former = (await readdir(outdir)).filter((name) => name.endsWith('.cjs') && !current.includes(name));
+  await Promise.all(former.map((name) => rm(join(outdir, name), { force: true })));
 }
 
 /** The deployed bundles with a configuration, in a folder of their own: for whatever loads them as files. */

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -131,6 +131,20 @@ test('the build skips an unchanged bundle and rebuilds a damaged one', async () 
   await writeFile(first.file, '');
   await build();
   expect((await stat(first.file)).size).toBe(first.bytes);
+});
+
+test('the build removes the bundle of a former function, and nothing that another build needs', async () => {
+  const outdir = join(folder, 'former');
+  const ofOtherBuilds = ['step.cjs', 'step.cjs.123-being-written'];
+  await mkdir(outdir);
+  for (const name of ['former.cjs', ...ofOtherBuilds]) await writeFile(join(outdir, name), '');
+
+  await Promise.all([1, 2].map(() => buildLambdas({ outdir, only: ['flag-endpoint'] })));
+
+  expect((await readdir(outdir)).filter((name) => name.includes('.cjs'))).toEqual([
+    'flag-endpoint.cjs',
+    ...ofOtherBuilds,
+  ]);
 });
 
 test('a bundle file is never partly written during a rebuild', async () => {
