@@ -1,5 +1,6 @@
 import { access, constants, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { isUnmarkedUtf16, SAVE_AS_UTF8_TEXT, UNMARKED_UTF16_TEXT } from '../core/base/unmarked-utf16.ts';
 import { UsageError } from './usage.ts';
 
 export async function exists(file: string): Promise<boolean> {
@@ -9,6 +10,12 @@ export async function exists(file: string): Promise<boolean> {
   } catch {
     return false;
   }
+}
+
+/** Returns the text of a file. Throws UsageError if it was saved in a way that leaves nothing of it readable. */
+export function requireReadableText(text: string, file: string): string {
+  if (isUnmarkedUtf16(text)) throw new UsageError(`${file} ${UNMARKED_UTF16_TEXT}`, SAVE_AS_UTF8_TEXT);
+  return text;
 }
 
 /**

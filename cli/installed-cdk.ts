@@ -1,8 +1,9 @@
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type { PackageManager } from '../core/base/cdk-versions.ts';
 import { quoteIfNeeded } from '../core/base/shell.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
+import { readTextFile } from '../infra/read-limited.ts';
 import { exists } from './files.ts';
 
 const SCHEMA_PACKAGE = '@aws-cdk/cloud-assembly-schema';
@@ -61,7 +62,7 @@ export const readCdkLibrary = (cwd: string): InstalledCdkPackage | undefined =>
 function readFirstPackage(wantedName: string, files: readonly string[]): InstalledCdkPackage | undefined {
   for (const file of files) {
     try {
-      const { name, version, dependencies, devDependencies } = JSON.parse(readFileSync(file, 'utf8'));
+      const { name, version, dependencies, devDependencies } = JSON.parse(readTextFile(file));
       if (name !== wantedName) continue;
       // The schema's version is the major version of its package. The tool bundles it, as a development dependency.
       const major = /\d+/.exec({ ...devDependencies, ...dependencies }[SCHEMA_PACKAGE] ?? '')?.[0];

@@ -2,7 +2,9 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { printNote } from '../../client/layout.ts';
 import { FILE_LIMITS, formatTooLarge, isJsonTooDeep, TOO_DEEP_TEXT } from '../../core/base/file-limits.ts';
-import { readFileWithinLimit } from '../../infra/read-limited.ts';
+import { err, ok, type Result } from '../../core/base/result.ts';
+import { isUnmarkedUtf16, UNMARKED_UTF16_TEXT } from '../../core/base/unmarked-utf16.ts';
+import { decodeText, readFileWithinLimit } from '../../infra/read-limited.ts';
 import { exists } from '../files.ts';
 import { UsageError } from '../usage.ts';
 import { getCodeFileKind } from './values.ts';
@@ -11,6 +13,8 @@ export interface CodeFile {
   /** The path as it appears in a patch: relative to the repository's root, with `/` as separator. */
   readonly path: string;
   readonly text: string;
+  /** What a patch must put before `text`: the byte order mark, or nothing. Undefined if the file is not UTF-8. */
+  readonly utf8Prefix: string | undefined;
   /** True if the user named the file itself, and not only its folder. */
   readonly isNamed?: boolean;
 }
@@ -28,14 +32,25 @@ export async function readCodeFiles(paths: readonly string[]): Promise<readonly 
   const files = [...new Set(sources.flatMap((source) => source.files))];
   return files.flatMap((file) => {
     const path = relative(repositoryRoot, file).split(sep).join('/');
-    const text = readFileWithinLimit(file, FILE_LIMITS.codeFile_bytes)?.toString('utf8');
-    if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text)))
-      return [{ path, text, isNamed: paths.some((each) => resolve(each) === file) }];
+    const content = readContent(file);
+    if (content.ok) return [{ path, ...content.value, isNamed: paths.some((each) => resolve(each) === file) }];
     // Warn and skip the file, so that one huge generated file does not prevent the patch for the others.
-    const reason = text === undefined ? formatTooLarge(FILE_LIMITS.codeFile_bytes) : TOO_DEEP_TEXT;
-    printNote(`warning: ${path} ${reason}: check its variables yourself`);
+    printNote(`warning: ${path} ${content.failure}`);
     return [];
   });
+}
+
+/** Fails with the cause and the next action. */
+function readContent(file: string): Result<Pick<CodeFile, 'text' | 'utf8Prefix'>, string> {
+  const bytes = readFileWithinLimit(file, FILE_LIMITS.codeFile_bytes);
+  if (bytes === undefined) return err(`${formatTooLarge(FILE_LIMITS.codeFile_bytes)}: check its variables yourself`);
+
+  const text = decodeText(bytes);
+  if (isUnmarkedUtf16(text)) return err(`${UNMARKED_UTF16_TEXT}: save it as UTF-8`);
+  if (file.endsWith('.json') && isJsonTooDeep(text)) return err(`${TOO_DEEP_TEXT}: check its variables yourself`);
+
+  // A patch is UTF-8, and `git apply` refuses it unless its lines have exactly the file's bytes.
+  return ok({ text, utf8Prefix: ['', '\ufeff'].find((prefix) => bytes.equals(Buffer.from(prefix + text))) });
 }
 
 async function expandPath(path: string): Promise<{ readonly folder: string; readonly files: readonly string[] }> {

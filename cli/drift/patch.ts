@@ -7,8 +7,8 @@ import { type Assignment, type CodeFileKind, findAssignments, getCodeFileKind, t
 export interface CodeDrift {
   /** A unified diff that corrects each variable that has the inactive region's value. Empty if there is none. */
   readonly patch: string;
-  /** Values that belong to neither region. A person must decide about them. */
-  readonly unexpectedValues: readonly string[];
+  /** The wrong values that the patch does not correct, each with the reason. */
+  readonly unpatchedValues: readonly string[];
   /** Variables that no file gives a value. */
   readonly missingVariables: readonly string[];
   readonly repeatedVariables: readonly RepeatedVariable[];
@@ -37,29 +37,40 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
     ...entry,
     assignments: entry.assignments.filter((assignment) => !isDefaultOverridden(assignment, entry, allFiles)),
   }));
-  const notes: string[] = [];
-  const patches = effectiveFiles.map(({ file, kind, assignments }) => {
-    let { text } = file;
-    // Replace from the end of the file, so that the remaining offsets stay valid.
-    for (const assignment of assignments.toSorted((a, b) => b.startOffset - a.startOffset)) {
-      const variable = variables.find(({ name }) => name === assignment.name);
-      if (variable === undefined || assignment.value === variable.newValue) continue;
-      if (assignment.value === variable.oldValue)
-        text =
-          text.slice(0, assignment.startOffset) +
-          toCodeLiteral(variable.newValue, assignment, kind) +
-          text.slice(assignment.endOffset);
-      else notes.push(`${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`);
-    }
-    return formatUnifiedDiff(file.path, file.text, text);
-  });
+
+  const corrections = effectiveFiles.map((entry) => correctFile(entry, variables));
   const assignedNames = new Set(effectiveFiles.flatMap((entry) => entry.assignments.map(({ name }) => name)));
   return {
-    patch: patches.join(''),
-    unexpectedValues: notes,
+    patch: corrections.map(({ patch }) => patch).join(''),
+    unpatchedValues: corrections.flatMap(({ unpatchedValues }) => unpatchedValues),
     missingVariables: names.filter((name) => !assignedNames.has(name)),
     repeatedVariables: variables.flatMap((variable) => findRepetition(variable, effectiveFiles) ?? []),
   };
+}
+
+function correctFile(
+  { file, kind, assignments }: FileAssignments,
+  variables: readonly CodeVariable[],
+): Pick<CodeDrift, 'patch' | 'unpatchedValues'> {
+  const unpatchedValues: string[] = [];
+  let { text } = file;
+
+  // Replace from the end of the file, so that the remaining offsets stay valid.
+  for (const assignment of assignments.toSorted((a, b) => b.startOffset - a.startOffset)) {
+    const { name, value, startOffset, endOffset } = assignment;
+    const variable = variables.find((each) => each.name === name);
+    if (variable === undefined || value === variable.newValue) continue;
+
+    const difference = `${file.path}: ${name} is ${value}, and must be ${variable.newValue}`;
+    if (value !== variable.oldValue)
+      unpatchedValues.push(`${difference}. It is no region's value, so it is left to you`);
+    else if (file.utf8Prefix === undefined)
+      unpatchedValues.push(`${difference}. Only UTF-8 can be patched: save the file as UTF-8, or change it by hand`);
+    else text = text.slice(0, startOffset) + toCodeLiteral(variable.newValue, assignment, kind) + text.slice(endOffset);
+  }
+
+  const { path, utf8Prefix = '' } = file;
+  return { patch: formatUnifiedDiff(path, utf8Prefix + file.text, utf8Prefix + text), unpatchedValues };
 }
 
 function findRepetition(

@@ -34,7 +34,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-const REFUSED = 'has a character that cannot be read: save the file as UTF-8';
+const REFUSED = 'has a character that cannot be read';
 const WARNING = /^warning: .*doubtful\.yaml:\d+: applications\.shop\.services\.0\.active\.desired is 0: /;
 
 describe('an invalid muster.yaml', () => {

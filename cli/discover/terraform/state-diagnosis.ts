@@ -1,3 +1,4 @@
+import { isUnmarkedUtf16, SAVE_AS_UTF8_TEXT, UNMARKED_UTF16_TEXT } from '../../../core/base/unmarked-utf16.ts';
 import { UsageError } from '../../usage.ts';
 
 const STATE_PULL_COMMAND = 'terraform state pull > exported.tfstate';
@@ -12,7 +13,7 @@ export class InvalidStateFileError extends UsageError {
 
 /** Recognizes a saved plan, a ZIP archive or a gzip file. Returns undefined for any other file. */
 export function diagnoseBinaryStateFile(bytes: Buffer): readonly [what: string, todo: string] | undefined {
-  if (bytes.subarray(0, 2).toString('latin1') === 'PK') {
+  if (bytes.subarray(0, 2).includes('PK')) {
     // A saved plan is a ZIP archive with an entry of this name.
     return bytes.includes('tfplan')
       ? ['is a saved plan, not state', EXPORT_HINT]
@@ -60,6 +61,7 @@ export function diagnoseNonJsonText(text: string, error: unknown): readonly [wha
       "'terraform state pull' prints nothing if the workspace has no state: 'terraform workspace list' shows the others.";
     return ['is empty', todo];
   }
+  if (isUnmarkedUtf16(text)) return [UNMARKED_UTF16_TEXT, SAVE_AS_UTF8_TEXT];
   if (!text.trimStart().startsWith('{')) return ['is no Terraform state: it is not JSON', EXPORT_HINT];
   const reason = error instanceof Error ? error.message : '';
   if (/end of JSON|Unterminated/.test(reason)) return ['is cut off: its JSON has no end', EXPORT_HINT];

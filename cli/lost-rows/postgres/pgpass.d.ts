@@ -1,7 +1,9 @@
-declare module 'pgpass' {
-  function findPassword(
-    connection: { host: string; port: number; database?: string | undefined; user?: string | undefined },
-    done: (password: string | undefined) => void,
-  ): void;
-  export = findPassword;
+declare module 'pgpass/lib/helper.js' {
+  const pgpass: {
+    getFileName(): string;
+    /** Warns, and returns false, if other users may read the file. */
+    usePgPass(stats: import('node:fs').Stats, file: string): boolean;
+    getPassword(connection: object, text: import('node:stream').Readable, done: (password?: string) => void): void;
+  };
+  export = pgpass;
 }

@@ -1,10 +1,10 @@
 import { connect } from 'node:net';
 import { Client, type ClientConfig, DatabaseError } from 'pg';
-import findPassword from 'pgpass';
 import type { Address } from '../address.ts';
 import { type ConnectionAdvice, toConnectionFailure } from '../connection-advice.ts';
 import { ComparisonError, QueryError } from '../errors.ts';
 import type { Session } from '../session.ts';
+import { findStoredPassword } from './password-file.ts';
 
 /** Session settings that make all three servers format equal values as equal text, regardless of their parameter groups. */
 const SETTINGS = {
@@ -126,8 +126,7 @@ export function createSession(address: Address, use: 'copy' | 'production'): Ses
 }
 
 async function readPassword(address: Address, client: Client): Promise<string> {
-  const password =
-    address.password ?? (await new Promise<string | undefined>((resolve) => findPassword(client, resolve)));
+  const password = address.password ?? (await findStoredPassword(client));
   if (password === undefined) throw new Error('the server requires a password');
   return password;
 }

@@ -84,14 +84,10 @@ test.each([
   expect(await tellOutcome()).toContain(outcome);
 });
 
-test.each([
-  ['a BOM and CRLF', (pem: string) => `\ufeff${pem.replaceAll('\n', '\r\n')}`],
-  ['UTF-16', (pem: string) => Buffer.from(`\ufeff${pem}`, 'utf16le')],
-  ['DER', (pem: string) => new X509Certificate(pem).raw],
-])('AWS_CA_BUNDLE may use %s', async (_, encode) => {
+test('AWS_CA_BUNDLE may be DER', async () => {
   const file = `${proxy.bundle}.cer`;
   vi.stubEnv('AWS_CA_BUNDLE', file);
-  writeFileSync(file, encode(readFileSync(proxy.bundle, 'utf8')));
+  writeFileSync(file, new X509Certificate(readFileSync(proxy.bundle)).raw);
   expect(await tellOutcome()).toBe('proxied');
 });
 

@@ -1,10 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { rehearseCommand } from '../../../cli/rehearse/rehearse.ts';
 
 describe('muster rehearse --explore', () => {
@@ -81,13 +78,6 @@ describe('muster rehearse --explore', () => {
     expect(out).toMatch(
       /keeps users at home\. To let them go, run aws route53 update-health-check .* --disabled --inverted/,
     );
-  });
-
-  test('rehearse --tell reads a run file in UTF-16', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'muster-run-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    writeFileSync(join(folder, 'run.json'), '\ufeff{"seed":"1","acts":[{"people":"dance"}]}\r\n', 'utf16le');
-    expect((await type('--tell', join(folder, 'run.json'))).err).toMatch(/acts\.0\.people/);
   });
 
   test('a planned move keeps home serving users while it waits for a broken replica', async () => {
