@@ -55,7 +55,7 @@ test.each<[string, Change, string, RegExp, string?]>([
       other.drill.tables = ['carts'];
     },
     'drill.tables.0',
-    /both regions would write to this table.*Give each/,
+    /both regions would write to this table.*Give each application its own, or list their services in one application/,
     'data.0.name',
   ],
   [
@@ -65,7 +65,7 @@ test.each<[string, Change, string, RegExp, string?]>([
       other.drill.tables = ['carts'];
     },
     'drill.tables.0',
-    /both regions would write to this table.*Give each/,
+    /both regions would write to this table.*Give each application its own, or list their services in one application/,
     'drill.tables.1',
   ],
   [
@@ -75,7 +75,7 @@ test.each<[string, Change, string, RegExp, string?]>([
       other.drill.buckets = [{ home: 'both-use1', standby: 'other-usw2' }];
     },
     'drill.buckets.0.home',
-    /may miss what it writes there\. Replicate/,
+    /may miss what it writes there\. Replicate the bucket both ways, or list their services in one application/,
   ],
 ])('warns when two applications share %s', (_, change, key, says, first = key) => {
   const warnings = warningsOf(change);
