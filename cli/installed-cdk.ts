@@ -3,7 +3,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type { PackageManager } from '../core/base/cdk-versions.ts';
 import { quoteIfNeeded } from '../core/base/shell.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
-import { readTextFile } from '../infra/read-limited.ts';
+import { readTextFile } from '../infra/user-file.ts';
 import { exists } from './files.ts';
 
 const SCHEMA_PACKAGE = '@aws-cdk/cloud-assembly-schema';

@@ -4,7 +4,7 @@ import { printNote } from '../../client/layout.ts';
 import { FILE_LIMITS, formatTooLarge, isJsonTooDeep, TOO_DEEP_TEXT } from '../../core/base/file-limits.ts';
 import { err, ok, type Result } from '../../core/base/result.ts';
 import { isUnmarkedUtf16, UNMARKED_UTF16_TEXT } from '../../core/base/unmarked-utf16.ts';
-import { decodeText, readFileWithinLimit } from '../../infra/read-limited.ts';
+import { decodeText, readFileWithinLimit } from '../../infra/user-file.ts';
 import { exists } from '../files.ts';
 import { UsageError } from '../usage.ts';
 import { getCodeFileKind } from './values.ts';

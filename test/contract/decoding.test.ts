@@ -9,7 +9,7 @@ const sources = listSources()
 const listMatching = (pattern: RegExp): readonly string[] =>
   sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path);
 
-const DECODER = 'infra/read-limited.ts';
+const DECODER = 'infra/user-file.ts';
 
 /** These read only what Muster's build, or the same command, has written. */
 const READERS_OF_OWN_FILES = [

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type { Client } from 'pg';
 import pgpass from 'pgpass/lib/helper.js';
 import { isUnmarkedUtf16, UNMARKED_UTF16_TEXT } from '../../../core/base/unmarked-utf16.ts';
-import { readTextFile } from '../../../infra/read-limited.ts';
+import { readTextFile } from '../../../infra/user-file.ts';
 
 type Connection = Pick<Client, 'host' | 'port' | 'database' | 'user'>;
 
