@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { runDoctor } from '../../../cli/doctor/doctor.ts';
+import { VERSION } from '../../../core/base/version.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { listStackFunctions } from '../../../core/operations/deployed.ts';
 import { buildPlanAndFacts, listRequestEvents, OPERATION_ID, START_TIME } from '../../core/fixture.ts';
@@ -28,7 +29,7 @@ const listFunctions = (Variables = {}) => ({
   ListFunctions: {
     Functions: listStackFunctions({}).map(({ name }) => ({
       FunctionName: `muster-${name}`,
-      Environment: { Variables },
+      Environment: { Variables: { MUSTER_VERSION: VERSION, ...Variables } },
     })),
   },
 });
@@ -97,6 +98,11 @@ test.each<[string, Situation]>([
   const { ready, findings } = await check(situation);
   expect(findings.filter(({ means }) => /refuse|fail/.test(means ?? ''))).toEqual([]);
   expect(ready).toBe(true);
+});
+
+test('an upgrade is ready, and its next step is the procedure instead of setup', async () => {
+  const aws = { ...listFunctions({ MUSTER_VERSION: '0.12.0' }), GetTopicAttributes: DENIED, DescribeAlarms: DENIED };
+  expect(await check({ aws })).toMatchObject({ ready: true, next: expect.stringContaining('steps marked "upgrade"') });
 });
 
 test('doctor --before-deploy says that it cannot recognise a Muster whose variables it may not decrypt', async () => {
