@@ -54,7 +54,7 @@ export function listUpgradeSteps(config: Config, target: DeploymentTarget): read
       version: '0.13.0',
       what: 'each of Muster’s stacks must be deployed again',
       means: 'an old one lacks permissions or fixes that the new version relies on',
-      todo: `deploy ${listStackIds(config, target).join(', then ')}, each with its account’s credentials. With Terraform, also copy the output "paging" from examples/muster.tf of Muster’s package`,
+      todo: `deploy ${listStackIds(config, target).join(', then ')}, each with its account’s credentials. With Terraform, also copy the output "paging" from examples/muster.tf`,
     },
     {
       version: '0.13.0',
