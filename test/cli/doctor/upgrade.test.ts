@@ -87,5 +87,7 @@ test('a file with every part gets the IAM actions that the changelog lists for M
   const { paging: _, ...config } = buildShape(['aurora', 'ecs', 'rule'], ['no-db', 'lambda', 'queue']);
   const listActions = (text = '') => new Set(text.match(/\b[a-z]+:[A-Z]\w+/g));
   const listed = /\*\*Muster's roles\*\*.*?\n-/s.exec(readFileSync('CHANGELOG.md', 'utf8'))?.[0];
-  expect(listActions(await readSteps(config))).toEqual(listActions(listed));
+  const step = (await check(config)).find(({ what }) => what.includes('roles need new IAM actions'));
+  expect(listActions(listed).size).toBeGreaterThan(0);
+  expect(listActions(step?.todo)).toEqual(listActions(listed));
 });
