@@ -6,6 +6,7 @@ import { buildConfigured } from '../scripts/build.ts';
 import { type BundleReport, bundleReport } from './bundles.ts';
 import { bundlesText } from './bundles-text.ts';
 import { type ColdStart, type Contender, coldStart } from './cold-start.ts';
+import { compareCommands, formatCommands } from './commands.ts';
 import { measureCases, parseCases } from './lambda/cases.ts';
 import { formatResults } from './lambda/results.ts';
 import { formatLostRows, measureLostRows } from './lost-rows.ts';
@@ -15,6 +16,7 @@ import { comparePromotes, formatPromotes } from './promote.ts';
 
 const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]
        npm run -s bench -- scale [fleet] [audit] [list] [aged] [debug] [year] [--json]
+       npm run -s bench -- commands OTHER_CHECKOUT [--json]
        npm run -s bench -- lambda [CASE ...] [--json]
 A case is [promote:|readiness:]APPLICATIONSxENTRANCES[@MAX_MEMORY_MB], such as 36x6 or promote:2x1@512.`;
 const ROUNDS = 45;
@@ -79,6 +81,10 @@ async function measured(
     // CDK takes seconds to load, and only this benchmark needs it.
     const { runScale } = await import('./scale.ts');
     return runScale(operands, json);
+  }
+  if (what === 'commands' && operands.length === 1) {
+    const rows = await compareCommands(String(operands[0]));
+    return json ? JSON.stringify(rows) : formatCommands(rows);
   }
   if (operands.length > 0) return undefined;
   if (what === 'cold-start') {
