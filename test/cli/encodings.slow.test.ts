@@ -243,7 +243,7 @@ const READINGS: readonly Reading[] = [
   {
     command: 'lost-rows',
     file: 'pgpass',
-    text: '127.0.0.1:*:shop:me:sésame\n',
+    text: '127.0.0.1:*:shop:me:sésame\n*:*:*:*:of-a-later-line\n',
     run: () => lostRows('sslmode=require', 'me'),
     expected: /the database got sésame$/,
   },
