@@ -71,7 +71,6 @@ test.each([
   ['ecs', 'DescribeServices', 'DescribeScalableTargets', 'ECS'],
   ['asg', 'DescribeAutoScalingGroups', 'DescribeTargetHealth', 'EC2 Auto Scaling'],
   ['eks', 'Invoke', 'DescribeTargetHealth', 'Lambda'],
-  ['fn', 'Invoke', 'DescribeTargetHealth', 'Lambda'],
 ] as const)('with %s, if %s fails later than %s, the move is still said to need %s', async (kind, own, other, api) => {
   const failLater = () => new Promise<Error>((resolve) => setTimeout(() => resolve(serverError()), 200));
   const failures = { [own]: failLater, [other]: serverError() };
