@@ -54,11 +54,14 @@ export const buildDirect = (): Promise<readonly Bundle[]> =>
  * at run time, which an ES module output refuses. The configuration is left open: infra/bundles.ts joins it, so that one
  * build serves every muster.yaml. What has not changed since the last build is left as it is.
  */
-export function buildLambdas({ outdir, only, plugins = [] }: BuildOptions): Promise<readonly Bundle[]> {
+export async function buildLambdas({ outdir, only, plugins = [] }: BuildOptions): Promise<readonly Bundle[]> {
   const names = only ?? LAMBDA_BUNDLES;
   const rules = [...RULES, ...plugins.map(({ file }) => file)];
+
+  await mkdir(outdir, { recursive: true });
+  await removeFormerBundles(outdir);
+
   return unlessUnchanged(join(outdir, '.build.json'), [names, rules], async () => {
-    await mkdir(outdir, { recursive: true });
     const { metafile, outputFiles } = await build({
       absWorkingDir: ROOT,
       entryPoints: names.map((name) => ({ in: formatEntryPoint(name), out: name })),
@@ -70,7 +73,6 @@ export function buildLambdas({ outdir, only, plugins = [] }: BuildOptions): Prom
       plugins: [entryPoints, absentModules, ...plugins.map(({ plugin }) => plugin)],
     });
     await Promise.all(outputFiles.map(({ path, contents }) => writeWhole(path, contents)));
-    await removeFormerBundles(outdir);
     const bundles = bundlesOf(metafile, outdir, names);
     const sources = new Set(bundles.flatMap(({ inputs }) => inputs));
     return { result: bundles, inputs: [...sources, ...rules], outputs: bundles.map(({ file }) => file) };

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -136,10 +136,11 @@ test('the build skips an unchanged bundle and rebuilds a damaged one', async () 
 test('the build removes the bundle of a former function, and nothing that another build needs', async () => {
   const outdir = join(folder, 'former');
   const ofOtherBuilds = ['step.cjs', 'step.cjs.123-being-written'];
-  await mkdir(outdir);
+  const build = () => buildLambdas({ outdir, only: ['flag-endpoint'] });
+  await build();
   for (const name of ['former.cjs', ...ofOtherBuilds]) await writeFile(join(outdir, name), '');
 
-  await Promise.all([1, 2].map(() => buildLambdas({ outdir, only: ['flag-endpoint'] })));
+  await Promise.all([build(), build()]);
 
   expect((await readdir(outdir)).filter((name) => name.includes('.cjs'))).toEqual([
     'flag-endpoint.cjs',
