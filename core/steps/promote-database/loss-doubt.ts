@@ -4,6 +4,7 @@ import { getApprovedApp } from '../../engine/approvals/terms.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getPreviousCapacity } from '../../engine/undo.ts';
 import { findUncopiedLoss } from '../../plan/uncopied-database.ts';
+import { findHiddenFailoverReason } from './forced.ts';
 
 /**
  * Returns whether a person skipped the pause about other database clients. Skipping the check of whether the move will
@@ -35,8 +36,8 @@ function mayTargetHaveRunEarly({ steps }: Operation): boolean {
 /** Returns why Muster's own switchover may have lost writes, although it waited for all writes made before the fence. */
 export function findSwitchoverLossDoubt(operation: Operation): string | undefined {
   const { facts, plan } = operation;
-  const uncopiedReason = findUncopiedLoss(operation);
-  if (uncopiedReason !== undefined) return uncopiedReason;
+  const reason = findUncopiedLoss(operation) ?? findHiddenFailoverReason(operation);
+  if (reason !== undefined) return reason;
   if (!needsWritesStopped(plan) && !(plan.database.method === 'adopt' && keepsOldWriterRunning(plan))) return undefined;
   if (areOtherClientsAccepted(operation)) return 'other clients may have written to the old database';
   if (!facts.expectedLoss_s.known) return facts.expectedLoss_s.why;

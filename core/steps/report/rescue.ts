@@ -5,7 +5,7 @@ import type { RescueSnapshot } from '../../engine/report.ts';
 import { getStepData } from '../../engine/runner/step-data.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
-import { isForcedMove } from '../promote-database/forced.ts';
+import { findHiddenFailoverReason, isForcedMove } from '../promote-database/forced.ts';
 
 /** Returns the snapshot of writes that a forced failover left behind. `failbackCopyId` is a failback's copy of it. */
 export function findRescueSnapshot(operation: Operation, failbackCopyId: string | null): RescueSnapshot | undefined {
@@ -15,9 +15,12 @@ export function findRescueSnapshot(operation: Operation, failbackCopyId: string 
   const hasFailedOver =
     hasPassed(getMilestones(operation).writerMoved_ms) && method !== 'detach' && method !== 'switchover';
   const state = home.rescue?.state;
+  // A failover that Muster may have missed counts once its snapshot has appeared.
+  const wasFailoverHidden = state !== undefined && findHiddenFailoverReason(operation) !== undefined;
+  const mayHaveSnapshot = wasFailoverHidden || (isForcedMove(operation) && hasFailedOver);
+
   if (!getMoveRules(plan).maySnapshotLostWrites) return undefined;
-  if (!isForcedMove(operation) || !mayHaveMovedApplication(operation) || !hasFailedOver || state === 'deleted')
-    return undefined;
+  if (!mayHaveSnapshot || !mayHaveMovedApplication(operation) || state === 'deleted') return undefined;
   const snapshot = state === 'kept' ? (home.rescue?.snapshot ?? null) : failbackCopyId;
   if (snapshot === null && state === 'never-came') return undefined;
   const isAtRisk = snapshot === null && (state === 'refused' || state === 'failed');

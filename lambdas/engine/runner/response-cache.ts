@@ -10,6 +10,7 @@ const MAX_AGE_MS = 60_000;
 export class ResponseCache {
   readonly #lastResponses = new Map<string, { readonly value: unknown; readonly at_ms: number }>();
   readonly #getNow_ms: () => number;
+  #reusedAt_ms = Number.NEGATIVE_INFINITY;
 
   constructor(getNow_ms: () => number) {
     this.#getNow_ms = getNow_ms;
@@ -29,7 +30,18 @@ export class ResponseCache {
         toCallFailure(error).kind === 'refused'
       )
         throw error;
+      this.#reusedAt_ms = this.#getNow_ms();
       return cached.value as T;
     }
+  }
+
+  /** Returns whether an old response has stood in for a failed call since then. */
+  hasReusedSince(since_ms: number): boolean {
+    return this.#reusedAt_ms >= since_ms;
+  }
+
+  /** When AWS last responded, or 0. */
+  get lastResponseAt_ms(): number {
+    return Math.max(0, ...[...this.#lastResponses.values()].map(({ at_ms }) => at_ms));
   }
 }

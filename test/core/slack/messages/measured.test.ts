@@ -33,3 +33,13 @@ test.each([
   const operation = { plan: { database: { method: 'failover' } }, ended: { report } } as never;
   expect(formatMeasuredLoss(operation)).toBe(`*unknown*: ${why}`);
 });
+
+test.each([{ kind: 'failover-observed' }, { kind: 'switchover-unobserved', words: 'a failover' }])(
+  'a store’s loss does not hide the database’s after the note $kind',
+  (note) => {
+    const report = { rpo_s: null, rpoHow: 'not measured: a failover', data: [lost('not-measured', null)] };
+    const plan = { database: { method: 'switchover' } };
+    const operation = { plan, ended: { report }, notes: [{ at: '2026-11-20T03:00:00Z', note }] } as never;
+    expect(formatMeasuredLoss(operation)).toBe('*unknown*: a failover. Table carts: not measured');
+  },
+);
