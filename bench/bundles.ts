@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { ALL_FUNCTIONS } from '../core/operations/functions.ts';
+import { ALL_FUNCTIONS } from '../core/flows/functions.ts';
 import type { Bundle } from '../scripts/build.ts';
 import { quartiles, type Spread } from './quartiles.ts';
 
 /** A deployed bundle: its size, what makes it so, and how long a fresh process takes to load it. */
 export interface BundleRow {
   readonly bundle: string;
-  /** The functions that run it, by their names in core/operations/functions.ts. */
+  /** The functions that run it, by their names in core/flows/functions.ts. */
   readonly functions: readonly string[];
   readonly bytes: number;
   /** Lambda keeps a zip, which packs a file as gzip does. */

@@ -1,9 +1,9 @@
 import { loadArtifacts } from '../cli/artifacts.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { getDeployedFunctionName } from '../core/base/names.ts';
-import type { LedgerEvent } from '../core/engine/ledger/ledger.ts';
-import type { RecordedPlacement } from '../core/engine/watch/placement-history.ts';
-import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import type { LedgerEvent } from '../core/events/events.ts';
+import type { RecordedPlacement } from '../core/evidence/placement-history.ts';
+import { MAIN_FUNCTIONS } from '../core/flows/functions.ts';
 import { createWorld, type World } from '../sandbox/world/world.ts';
 import { VirtualClock } from '../simulator/clock.ts';
 import { chargeCpuByMemory } from '../simulator/lambda/conditions.ts';

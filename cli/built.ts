@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { brotliDecompressSync } from 'node:zlib';
-import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
+import { LAMBDA_BUNDLES } from '../core/flows/functions.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 
 /** Defined only in the packaged CLI (scripts/build-cli.ts), which contains prebuilt bundles and no build tools. */

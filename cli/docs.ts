@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { failbackOperation } from '../core/operations/failback.ts';
+import { failbackOperation } from '../core/flows/failback.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 import { renderSecurityPage } from '../scripts/changing-rights.ts';
 import { renderChecksPage } from '../scripts/checks-page.ts';

@@ -2,7 +2,7 @@ import { printText } from '../client/layout.ts';
 import { promptForModal } from '../client/modal.ts';
 import type { Terminal } from '../client/terminal.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
-import type { ModalView } from '../core/engine/format/block-kit.ts';
+import type { ModalView } from '../core/wording/block-kit.ts';
 import { isChecking } from '../sandbox/rehearsal/seen.ts';
 import { asSimulated } from '../sandbox/simulated-words.ts';
 import type { World } from '../sandbox/world/world.ts';

@@ -1,7 +1,7 @@
 import { RemoteCommandError } from '../client/connection.ts';
-import type { OperationReport } from '../core/features/report/content.ts';
-import { renderReportHtml } from '../core/features/report/html.ts';
-import { renderReportMarkdown } from '../core/features/report/markdown.ts';
+import type { OperationReport } from '../core/report/content.ts';
+import { renderReportHtml } from '../core/report/html.ts';
+import { renderReportMarkdown } from '../core/report/markdown.ts';
 import { requireWritableOutput } from './files.ts';
 import { UsageError } from './usage.ts';
 

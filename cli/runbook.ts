@@ -4,8 +4,8 @@ import { parseArgs } from 'node:util';
 import { printText } from '../client/layout.ts';
 import { quoteIfNeeded } from '../core/base/shell.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
-import { renderRunbook } from '../core/features/runbook/runbook.ts';
-import { PROMOTE_SCRIPT_NAME } from '../core/features/runbook/scripts.ts';
+import { renderRunbook } from '../core/runbook/runbook.ts';
+import { PROMOTE_SCRIPT_NAME } from '../core/runbook/scripts.ts';
 import { readConfig, requireApplication } from './config-file.ts';
 import { printHelp, runWithUsageErrors } from './usage.ts';
 

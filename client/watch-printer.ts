@@ -1,4 +1,4 @@
-import type { ScreenDecision, ScreenEnd, ScreenEvent, Verdict, WatchScreen } from '../core/features/terminal/screen.ts';
+import type { ScreenDecision, ScreenEnd, ScreenEvent, Verdict, WatchScreen } from '../core/terminal/screen.ts';
 import { colorText, measureText, PIPE_LAYOUT, removeControlCharacters, wrapText } from './layout.ts';
 import { toTerminalText } from './markup.ts';
 import type { ShownPlan } from './modal.ts';

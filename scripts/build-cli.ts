@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
 import { build } from 'esbuild';
-import { NODE_VARIABLES } from '../core/operations/functions.ts';
+import { NODE_VARIABLES } from '../core/flows/functions.ts';
 import { type Bundle, buildDeployed, buildDirect } from './build.ts';
 import { buildBrowser } from './build-browser.ts';
 import { formatLicences } from './licences.ts';

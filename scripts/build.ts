@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build, type BuildOptions as EsbuildOptions, type Metafile, type Plugin } from 'esbuild';
 import type { Config } from '../core/base/config/schema.ts';
-import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
+import { LAMBDA_BUNDLES } from '../core/flows/functions.ts';
 import { embedConfigInBundle } from '../infra/bundles.ts';
 import { directAws } from '../simulator/lambda/direct/plugin.ts';
 import { absentModules } from './absent-modules.ts';
@@ -25,7 +25,7 @@ export const BUNDLING = {
 
 export interface BuildOptions {
   readonly outdir: string;
-  /** Only these bundles; all of core/operations/functions.ts when left out. */
+  /** Only these bundles; all of core/flows/functions.ts when left out. */
   readonly only?: readonly string[];
   /** Besides our own, each with the file that it stands in. */
   readonly plugins?: readonly { readonly plugin: Plugin; readonly file: string }[];

@@ -1,7 +1,7 @@
 import type { Config } from '../core/base/config/schema.ts';
 import { groupBy } from '../core/base/group-by.ts';
 import type { Mode } from '../core/base/mode.ts';
-import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../core/flows/functions.ts';
 import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import { listChangingActions, unique } from '../infra/grants/grant.ts';
 import { getApplicationGrants } from '../infra/grants.ts';

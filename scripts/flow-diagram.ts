@@ -1,4 +1,4 @@
-import type { FlowNode } from '../core/operations/flow.ts';
+import type { FlowNode } from '../core/flows/flow.ts';
 
 const LEGEND =
   'Read from top to bottom. The lines of a bracket run side by side, although one may wait for another. All end before the next number begins.\n' +

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { fillPlaceholders } from '../core/base/placeholders.ts';
-import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../core/flows/functions.ts';
 import { loadConfigFile } from '../infra/config-file.ts';
 import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import type { Grant } from '../infra/grants/grant.ts';

@@ -1,9 +1,9 @@
 import { splitIntoChunks } from '../core/base/chunks.ts';
 import { KIND_TRAITS } from '../core/base/kinds.ts';
-import type { StepDefinition } from '../core/engine/runner/step-definition.ts';
-import type { OperationDefinition } from '../core/operations/definition.ts';
-import { type FlowNode, flattenSteps } from '../core/operations/flow.ts';
-import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import type { StepDefinition } from '../core/runner/step-definition.ts';
+import type { OperationDefinition } from '../core/flows/definition.ts';
+import { type FlowNode, flattenSteps } from '../core/flows/flow.ts';
+import { MAIN_FUNCTIONS } from '../core/flows/functions.ts';
 import {
   createCallbackTask,
   createInvokeTask,
@@ -307,7 +307,7 @@ function createChoiceState(
 
 function getFunctionTimeout_s(name: string): number {
   const spec = MAIN_FUNCTIONS.find((candidate) => candidate.name === name);
-  if (spec === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
+  if (spec === undefined) throw new Error(`core/flows/functions.ts has no function ${name}`);
   return spec.timeout_s;
 }
 

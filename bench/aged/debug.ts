@@ -6,7 +6,7 @@ import { loadMachines } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { formatLoggedCall } from '../../core/base/failed-call-log.ts';
 import { withoutApplicationNames } from '../../core/config/application-names.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { openPorts } from '../../sandbox/ports/ports.ts';
 import { createWorld, type World } from '../../sandbox/world/world.ts';
 import { buildCli } from '../../scripts/build-cli.ts';

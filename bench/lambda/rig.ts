@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { buildSync } from 'esbuild';
 import { getDeployedFunctionName } from '../../core/base/names.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { embedConfigInBundle, readBuiltBundle } from '../../infra/bundles.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import type { VirtualClock } from '../../simulator/clock.ts';

@@ -1,5 +1,5 @@
 import { getDeployedFunctionName } from '../../core/base/names.ts';
-import type { RecordedPlacement } from '../../core/engine/watch/placement-history.ts';
+import type { RecordedPlacement } from '../../core/evidence/placement-history.ts';
 import { getRegionPlacement, type RegionPlacement } from '../../core/plan/placement/placement.ts';
 import { ANA, approve, askForPromote, BO } from '../../sandbox/rehearsal/actions.ts';
 import { watchInvariants } from '../../sandbox/rehearsal/invariants/watch.ts';

@@ -1,5 +1,5 @@
 import type { Side } from '../../core/base/side.ts';
-import type { Verdict } from '../../core/engine/verdict/reasons.ts';
+import type { Verdict } from '../../core/events/verdict.ts';
 
 /** The result of `muster audit`, from which the JSON, text and HTML outputs are made. All strings are plain text. */
 export interface Audit {

@@ -3,7 +3,7 @@ import { CloudWatchLogsClient, FilterLogEventsCommand } from '@aws-sdk/client-cl
 import { FAILED_CALL_PHRASE, type LoggedCall, parseLoggedCall } from '../../core/base/failed-call-log.ts';
 import { getLogGroupName } from '../../core/base/names.ts';
 import { isDenialCode } from '../../core/base/observed.ts';
-import { ALL_FUNCTIONS } from '../../core/operations/functions.ts';
+import { ALL_FUNCTIONS } from '../../core/flows/functions.ts';
 import { isNotFoundError, toCallFailure } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { formatCall, getActionOfCall } from './aws-names.ts';

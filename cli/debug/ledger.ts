@@ -1,7 +1,7 @@
 import { createStreamNames, DEPLOYMENT_KEY, type StreamNames } from '../../core/base/streams.ts';
-import type { LedgerItem } from '../../core/engine/ledger/audit.ts';
-import type { LedgerEvent } from '../../core/engine/ledger/ledger.ts';
-import { parseStoredEvent } from '../../core/engine/ledger/stored.ts';
+import type { LedgerItem } from '../../core/ledger/audit.ts';
+import type { LedgerEvent } from '../../core/events/events.ts';
+import { parseStoredEvent } from '../../core/ledger/stored.ts';
 import type { LedgerReader } from '../ledger/read.ts';
 
 export interface DebugLedger {

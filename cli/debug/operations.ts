@@ -1,6 +1,6 @@
 import { parseOperationKind, SELF_TEST } from '../../core/base/kinds.ts';
 import { parseApplicationName } from '../../core/base/operation-id.ts';
-import type { EventData } from '../../core/engine/ledger/ledger.ts';
+import type { EventData } from '../../core/events/events.ts';
 import { type DebugLedger, getAge_minutes, parseEvent } from './ledger.ts';
 import { summarizeEvent } from './timeline.ts';
 import { describeUnread, UNREAD_CAUSES } from './unread.ts';

@@ -1,5 +1,5 @@
 import { READINESS_RUNS_KEY } from '../../core/base/streams.ts';
-import { type Readiness, withoutSettledFindings } from '../../core/engine/readiness.ts';
+import { type Readiness, withoutSettledFindings } from '../../core/events/readiness.ts';
 import { findActions } from './aws-names.ts';
 import { type DebugLedger, getAge_minutes, readNewestEvent } from './ledger.ts';
 import { keepPlainValues } from './words.ts';

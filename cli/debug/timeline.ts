@@ -1,5 +1,5 @@
 import type { Act } from '../../core/aws/acts.ts';
-import type { LedgerEvent } from '../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../core/events/events.ts';
 import { findAwsError, formatCall } from './aws-names.ts';
 import { DATABASE_STATUSES, EVENT_TYPES } from './ledger-words.ts';
 import { keepPlainValues } from './words.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { isRoutedByHand } from '../../core/base/config/traffic-zone.ts';
-import { formatSingleApproverWarning } from '../../core/engine/approvals/rule.ts';
+import { formatSingleApproverWarning } from '../../core/approvals/rule.ts';
 import { type DoctorFinding, warn } from './finding.ts';
 
 export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>

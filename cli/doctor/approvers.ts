@@ -15,7 +15,7 @@ import {
   listAccountProblems,
   listGroupProblems,
   listQuorumProblems,
-} from '../../core/features/readiness/checks/approvers.ts';
+} from '../../core/readiness/checks/approvers.ts';
 import { bad, type DoctorFinding, ok, warn } from './finding.ts';
 import type { SlackCall } from './slack-api.ts';
 

@@ -4,8 +4,8 @@ import { type MusterConnection, RemoteCommandError, sendForm } from '../../clien
 import { REGIONS } from '../../core/base/config/regions.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIdentity } from '../../core/base/people.ts';
-import { refuseUnknownPrincipal } from '../../core/engine/approvals/principals.ts';
-import type { StatusData } from '../../core/features/status/data.ts';
+import { refuseUnknownPrincipal } from '../../core/approvals/principals.ts';
+import type { StatusData } from '../../core/status/data.ts';
 import { encodeCommandForm } from '../../lambdas/slack/encode-requests.ts';
 import { findAccessProblem } from '../access/problems.ts';
 import { getAssumedRoles } from '../access/sign-in.ts';

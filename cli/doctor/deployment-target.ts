@@ -3,13 +3,13 @@ import { type FunctionConfiguration, LambdaClient, paginateListFunctions } from 
 import { getArnPartition } from '../../core/base/config/regions.ts';
 import { getDeployedFunctionName, LEDGER_TABLE_NAME, NAME_PREFIX } from '../../core/base/names.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
-import { listStackFunctions } from '../../core/operations/deployed.ts';
+import { listStackFunctions } from '../../core/flows/deployed.ts';
 import {
   ALL_FUNCTIONS,
   EKS_DRIVER_FUNCTION,
   FLAG_ENDPOINT_FUNCTION,
   MAIN_FUNCTIONS,
-} from '../../core/operations/functions.ts';
+} from '../../core/flows/functions.ts';
 import type { Environment } from '../../lambdas/base/environment.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';

@@ -2,7 +2,7 @@ import { paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import type { Config } from '../../core/base/config/schema.ts';
 import { getDeployedFunctionName, getRunbookBucketName } from '../../core/base/names.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages } from '../discover/account/reader.ts';
 import type { DeploymentTarget } from './deployment-target.ts';

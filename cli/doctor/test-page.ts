@@ -5,7 +5,7 @@ import {
   TEST_PAGE_FORM,
   TEST_PAGE_FUNCTION,
   type TestPageResult,
-} from '../../core/features/test-page/test-page.ts';
+} from '../../core/watch/test-page/test-page.ts';
 import { bad, type DoctorFinding, ok, unknown, warn } from './finding.ts';
 import { checkPagedTopic } from './paging.ts';
 import { createDoctorReport, type DoctorReport } from './report.ts';

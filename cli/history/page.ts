@@ -1,14 +1,14 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { formatCount } from '../../core/base/units.ts';
-import { NOTHING_STARTED_CLAUSE } from '../../core/engine/drill-growth.ts';
-import { capitalize, formatUtc, shortenToSentences, withFullStop } from '../../core/engine/format/text.ts';
-import type { OperationReport } from '../../core/features/report/content.ts';
-import { renderDocument, renderTable } from '../../core/features/report/document.ts';
-import { renderReportContent } from '../../core/features/report/html.ts';
-import { EMPTY_MARKUP, html, type Markup } from '../../core/features/report/markup.ts';
-import { formatOutdatedFiles } from '../../core/features/report/posted-files.ts';
-import { formatRounds } from '../../core/features/report/rounds.ts';
-import { REPORT_CSS } from '../../core/features/report/style.ts';
+import { NOTHING_STARTED_CLAUSE } from '../../core/operation/drill-growth.ts';
+import { capitalize, formatUtc, shortenToSentences, withFullStop } from '../../core/wording/text.ts';
+import type { OperationReport } from '../../core/report/content.ts';
+import { renderDocument, renderTable } from '../../core/report/document.ts';
+import { renderReportContent } from '../../core/report/html.ts';
+import { EMPTY_MARKUP, html, type Markup } from '../../core/report/markup.ts';
+import { formatOutdatedFiles } from '../../core/report/posted-files.ts';
+import { formatRounds } from '../../core/report/rounds.ts';
+import { REPORT_CSS } from '../../core/report/style.ts';
 import type { ApplicationPeriod, PeriodEntry } from './read-period.ts';
 
 /** A closed report is not printed, so that a year of one application takes a few sheets. */

@@ -1,7 +1,7 @@
 import { RemoteCommandError } from '../../client/connection.ts';
 import { formatCount } from '../../core/base/units.ts';
-import type { OperationReport } from '../../core/features/report/content.ts';
-import { HISTORY_PAGE_SIZE, type HistoryData, type PastOperation } from '../../core/features/report/history.ts';
+import type { OperationReport } from '../../core/report/content.ts';
+import { HISTORY_PAGE_SIZE, type HistoryData, type PastOperation } from '../../core/report/history.ts';
 import { createVersionError, requireReport } from '../report-document.ts';
 
 /** Sends a command that only reads, and returns its data. Throws RemoteCommandError. */

@@ -1,4 +1,4 @@
-import { parseToUtcIso } from '../../core/features/report/export.ts';
+import { parseToUtcIso } from '../../core/report/export.ts';
 import { UsageError } from '../usage.ts';
 
 /** Returns the value of `--since` in UTC and ISO 8601. Throws UsageError. */

@@ -1,6 +1,6 @@
 import { parseStream } from '../../core/base/streams.ts';
-import { parseLedgerItem } from '../../core/engine/ledger/audit.ts';
-import { toLedgerExportLine } from '../../core/features/report/export.ts';
+import { parseLedgerItem } from '../../core/ledger/audit.ts';
+import { toLedgerExportLine } from '../../core/report/export.ts';
 import type { LedgerReader } from './read.ts';
 
 /** The summary of an export, which is shown to the user separately from the exported lines. */

@@ -1,9 +1,9 @@
 import { type AttributeValue, DynamoDBClient, QueryCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { KMSClient } from '@aws-sdk/client-kms';
 import { LEDGER_TABLE_NAME, MAC_KEY_ALIAS } from '../../core/base/names.ts';
-import type { LedgerItem } from '../../core/engine/ledger/audit.ts';
-import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
-import { verifyMac } from '../../lambdas/engine/macs.ts';
+import type { LedgerItem } from '../../core/ledger/audit.ts';
+import type { LedgerRecord } from '../../core/events/events.ts';
+import { verifyMac } from '../../lambdas/ledger/macs.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 
 /** The ledger, read with the caller's own credentials. */

@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Config } from '../../core/base/config/schema.ts';
 import { quoteIfNeeded } from '../../core/base/shell.ts';
-import { formatList } from '../../core/engine/format/block-kit.ts';
+import { formatList } from '../../core/wording/block-kit.ts';
 import { InvalidConfigError } from '../../infra/config-file.ts';
 import { resolvePackagePath } from '../../infra/package-path.ts';
 import { loadConfigOrExample } from '../artifacts.ts';

@@ -1,7 +1,7 @@
 import { removeControlCharacters } from '../../client/layout.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { stripBold, unescapeMrkdwn } from '../../core/engine/format/block-kit.ts';
-import { replaceSlackDatesWithUtc } from '../../core/engine/format/text.ts';
+import { stripBold, unescapeMrkdwn } from '../../core/wording/block-kit.ts';
+import { replaceSlackDatesWithUtc } from '../../core/wording/text.ts';
 
 /** Returns the name that muster.yaml has for a Slack user, or the id if it has none. */
 export const getPersonName = (slackId: string, people: Config['people']): string =>

@@ -1,6 +1,6 @@
 import type { FunctionConfiguration } from '@aws-sdk/client-lambda';
 import { formatOverrideCommand } from '../../core/base/printed-commands.ts';
-import { findReplacement } from '../../core/features/deploy-check/replacement.ts';
+import { findReplacement } from '../../core/deploy-check/replacement.ts';
 import { formatFolder, resolveCdkApp } from '../installed-cdk.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
 

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { listStackFunctions, listStackKinds } from '../../core/operations/deployed.ts';
-import { WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
+import { listStackFunctions, listStackKinds } from '../../core/flows/deployed.ts';
+import { WEBHOOK_FUNCTION } from '../../core/flows/functions.ts';
 import { countRoles } from '../doctor/limits.ts';
 
 /** Returns the size of the main stack in a sentence. test/infra/observe-only.slow.test.ts compares it with templates. */

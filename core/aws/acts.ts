@@ -7,7 +7,7 @@ export type MoveMethod = 'switchover' | 'failover' | 'detach';
 
 /**
  * One action by a step or the reconciler, usually an AWS write call, as the ledger stores it: a kind and its
- * parameters. core/engine/format/acts.ts formats it as text. `isSameAct` detects a repeated action.
+ * parameters. core/wording/acts.ts formats it as text. `isSameAct` detects a repeated action.
  */
 export type Act =
   | {

@@ -66,6 +66,6 @@ export interface ComputeRules {
   readonly advice: ComputeAdvice;
   /** The variables by which `script` finds the service. */
   getScriptVariables(side: Side): Readonly<Record<string, string>>;
-  /** Bash for the runbook's scripts: the functions that core/features/runbook/bash/capacity.ts lists. */
+  /** Bash for the runbook's scripts: the functions that core/runbook/bash/capacity.ts lists. */
   readonly script: string;
 }

@@ -14,7 +14,7 @@ export function planUnfence(
   application: string,
   { home }: ApplicationConfig,
   topology: Topology,
-  /** The hash of the operation's terms, which becomes part of the plan (core/engine/approvals/terms.ts). */
+  /** The hash of the operation's terms, which becomes part of the plan (core/plan/terms.ts). */
   termsHash?: string,
 ): PlanResult {
   const twoWriterRisk = findTwoWriterRisk(home, topology.database);

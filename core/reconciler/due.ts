@@ -1,20 +1,20 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
-import { isAdjustmentDue } from '../engine/adjustment-due.ts';
-import { getApprovedAppOr } from '../engine/approvals/terms.ts';
+import { isAdjustmentDue } from '../operation/adjustment-due.ts';
+import { getApprovedAppOr } from '../plan/terms.ts';
 import {
   findIntentHolder,
   isBackHomeWithoutFailback,
   isHomeNeededToServe,
   isSuccessfulMove,
   mayHaveMovedApplication,
-} from '../engine/intent.ts';
-import { canRollbackWait } from '../engine/kept-capacity.ts';
-import type { Operation } from '../engine/operation.ts';
-import { hasSetRotation } from '../engine/rotation.ts';
-import { getStepData } from '../engine/runner/step-data.ts';
-import { planRollback } from '../engine/undo.ts';
-import { hasBegunUserMove } from '../engine/writer-back.ts';
+} from '../operation/intent.ts';
+import { canRollbackWait } from '../operation/kept-capacity.ts';
+import type { Operation } from '../operation/operation.ts';
+import { hasSetRotation } from '../operation/rotation.ts';
+import { getStepData } from '../runner/step-data.ts';
+import { planRollback } from '../operation/undo.ts';
+import { hasBegunUserMove } from '../operation/writer-back.ts';
 import { findBake } from '../slack/bake.ts';
 import { findInterruption } from '../steps/interruption.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';

@@ -1,5 +1,5 @@
-import { hasReachedGoal } from '../engine/goal-state.ts';
-import type { Operation } from '../engine/operation.ts';
+import { hasReachedGoal } from '../operation/goal-state.ts';
+import type { Operation } from '../operation/operation.ts';
 import {
   getRegionPlacement,
   isRegionLost,

@@ -1,5 +1,5 @@
 import { DEFAULT_SLASH_COMMAND } from '../base/slash-command.ts';
-import { escapeSlashWords } from '../engine/format/block-kit.ts';
+import { escapeSlashWords } from '../wording/block-kit.ts';
 import { COMMANDS } from './commands.ts';
 
 /** Matches a slash command of any name before a known subcommand, because `slack.command` can rename `/dr`. */

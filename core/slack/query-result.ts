@@ -6,7 +6,7 @@ import {
   packLines,
   SLACK_LIMITS,
   unfoldedSection,
-} from '../engine/format/block-kit.ts';
+} from '../wording/block-kit.ts';
 
 /**
  * The answer of a command that only reads. It is the same in Slack, in a terminal and as JSON. `data` is for programs:

@@ -1,5 +1,5 @@
 import { parseOperationKind, SELF_TEST } from '../base/kinds.ts';
-import { SELF_TEST_USER } from '../engine/self-test.ts';
+import { SELF_TEST_USER } from '../operation/self-test.ts';
 import { CONFIRM_MODAL } from './inbound.ts';
 
 /** The only requests that the self-test's key may sign. */

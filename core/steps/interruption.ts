@@ -1,7 +1,7 @@
 import { getMoveRules } from '../data/kinds.ts';
-import { isAdjustmentDue } from '../engine/adjustment-due.ts';
-import { findUnsettledInterruption, type Interruption, needsInterruptionCheck } from '../engine/folds/interruption.ts';
-import type { Operation } from '../engine/operation.ts';
+import { isAdjustmentDue } from '../operation/adjustment-due.ts';
+import { findUnsettledInterruption, type Interruption, needsInterruptionCheck } from '../operation/folds/interruption.ts';
+import type { Operation } from '../operation/operation.ts';
 import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
 
 /**

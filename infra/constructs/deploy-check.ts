@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { Annotations, CfnResource, Lazy, type Stack } from 'aws-cdk-lib';
 import type { Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { IConstruct } from 'constructs';
-import { FORGET_LOGS } from '../../core/features/deploy-check/deleted-logs.ts';
-import { FORGET_PREFIX, SKIP_DEPLOY_CHECK } from '../../core/features/deploy-check/deploys.ts';
+import { FORGET_LOGS } from '../../core/deploy-check/deleted-logs.ts';
+import { FORGET_PREFIX, SKIP_DEPLOY_CHECK } from '../../core/deploy-check/deploys.ts';
 
 /** The custom resource's timeout. A working check function responds within seconds. */
 const DEPLOY_CHECK_TIMEOUT_S = 120;

@@ -1,4 +1,4 @@
-import { ROUTES_PER_TABLE_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
+import { ROUTES_PER_TABLE_QUOTA } from '../../core/readiness/checks/isolation.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { DENY_ALL_GRANT, type Grant, listApplications, scopeToModes, unique } from './grant.ts';
 import type { MusterResourceArns } from './muster-resources.ts';

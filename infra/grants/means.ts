@@ -1,4 +1,4 @@
-import { listStackKinds } from '../../core/operations/deployed.ts';
+import { listStackKinds } from '../../core/flows/deployed.ts';
 import { buildArn, type DeploymentTarget, getFunctionArn, getMachineArn } from '../deployment-target.ts';
 import { type Grant, listApplications, scopeToModes } from './grant.ts';
 import { allowInvoke } from './muster-resources.ts';

@@ -1,4 +1,4 @@
-import type { StepId } from '../../core/engine/runner/steps.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 

@@ -1,5 +1,5 @@
 import { SPARE_FLAG_KEY } from '../../core/aws/flag-path.ts';
-import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/flows/functions.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { buildGlobalArn } from '../deployment-target.ts';

@@ -20,7 +20,7 @@ import {
   listDriverVerbs,
 } from '../../core/compute/eks/names.ts';
 import type { CountObserveEvent } from '../../core/drivers/protocol.ts';
-import { EKS_DRIVER_FUNCTION, NODE_VARIABLES } from '../../core/operations/functions.ts';
+import { EKS_DRIVER_FUNCTION, NODE_VARIABLES } from '../../core/flows/functions.ts';
 import { writeFunctionAsset } from '../constructs/function-asset.ts';
 import { createRole } from '../constructs/policy.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';

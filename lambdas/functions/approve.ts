@@ -5,9 +5,9 @@ import { formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts
 import { ok } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
-import type { VetoPoll } from '../../core/engine/approvals/armed.ts';
-import { escapeProse, packSections } from '../../core/engine/format/block-kit.ts';
-import { prefixIfDrill } from '../../core/engine/format/text.ts';
+import type { VetoPoll } from '../../core/operation/armed.ts';
+import { escapeProse, packSections } from '../../core/wording/block-kit.ts';
+import { prefixIfDrill } from '../../core/wording/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';
 import {
   type CliResponse,
@@ -23,9 +23,9 @@ import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
-import { createLedger, loadOperation } from '../engine/ledger.ts';
-import { settleVetoWindow } from '../features/armed/vote.ts';
-import { loadGroupVoteModal, recordGroupVote } from '../features/groups/vote.ts';
+import { createLedger, loadOperation } from '../ledger/ledger.ts';
+import { settleVetoWindow } from '../watch/armed/vote.ts';
+import { loadGroupVoteModal, recordGroupVote } from '../groups/vote.ts';
 import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
 import { recordVote, type VerifyVoter } from '../slack/approve/vote.ts';

@@ -6,9 +6,9 @@ import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/cli
 import { config } from '../base/config.ts';
 import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
-import { createLedger } from '../engine/ledger.ts';
-import { exportRunbooks } from '../features/archive/runbooks.ts';
-import { listAllTruncations, listOperationTruncations } from '../features/archive/truncation.ts';
+import { createLedger } from '../ledger/ledger.ts';
+import { exportRunbooks } from '../runbook/archive.ts';
+import { listAllTruncations, listOperationTruncations } from '../ledger/truncation.ts';
 
 /** EventBridge Scheduler's event has no records. */
 type ArchiveEvent = Partial<Pick<DynamoDBStreamEvent, 'Records'>>;

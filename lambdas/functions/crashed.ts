@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import type { StepInput, StepResult } from '../../core/engine/runner/protocol.ts';
-import { getOperationConfig } from '../../core/engine/self-test.ts';
+import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
+import { getOperationConfig } from '../../core/operation/self-test.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { createLedger } from '../engine/ledger.ts';
-import { handleCrash } from '../engine/runner/after-crash.ts';
+import { createLedger } from '../ledger/ledger.ts';
+import { handleCrash } from '../runner/after-crash.ts';
 
 /** The state machine calls this function when a step's function failed more often than Step Functions retries it. */
 export async function handler(input: StepInput): Promise<StepResult> {

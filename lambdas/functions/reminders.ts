@@ -1,15 +1,15 @@
 import { isInQuietHours, toLocalTime } from '../../core/base/calendar.ts';
-import { mergeAwayGroups } from '../../core/features/reminders/away-groups.ts';
-import { MAX_REMINDERS_PER_MESSAGE, type ReminderContent } from '../../core/features/reminders/reminder-message.ts';
-import { findDueReminder, mayRemindOn, takeMostUrgentReminders } from '../../core/features/reminders/round.ts';
+import { mergeAwayGroups } from '../../core/reminders/away-groups.ts';
+import { MAX_REMINDERS_PER_MESSAGE, type ReminderContent } from '../../core/reminders/reminder-message.ts';
+import { findDueReminder, mayRemindOn, takeMostUrgentReminders } from '../../core/reminders/round.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { createLedger } from '../engine/ledger.ts';
-import { emitNotReadyMetric } from '../features/readiness/not-ready-metric.ts';
-import { assignRemindersToActivePeople } from '../features/reminders/people.ts';
-import { loadRehearsalHistory, type RehearsalHistory } from '../features/reminders/rehearsal-history.ts';
-import { type ReminderDependencies, reserveReminder, sendReminders } from '../features/reminders/send.ts';
+import { createLedger } from '../ledger/ledger.ts';
+import { emitNotReadyMetric } from '../readiness/not-ready-metric.ts';
+import { assignRemindersToActivePeople } from '../reminders/people.ts';
+import { loadRehearsalHistory, type RehearsalHistory } from '../reminders/rehearsal-history.ts';
+import { type ReminderDependencies, reserveReminder, sendReminders } from '../reminders/send.ts';
 import { connectSlack } from '../slack/connect.ts';
 
 /**

@@ -1,19 +1,19 @@
 import { randomUUID } from 'node:crypto';
 import { SELF_TEST } from '../../core/base/kinds.ts';
-import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../core/operation/operation.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { readSelfTestKey } from '../base/secrets.ts';
 import { sleep } from '../base/wait-budget.ts';
-import { createLedger, type Ledger, loadOperation } from '../engine/ledger.ts';
-import { createOperationId } from '../engine/operation-id.ts';
+import { createLedger, type Ledger, loadOperation } from '../ledger/ledger.ts';
+import { createOperationId } from '../ledger/operation-id.ts';
 import {
   type ReceiverEndpoint,
   sendSelfTestCommand,
   submitSelfTestApproval,
-} from '../features/self-test/receiver-client.ts';
+} from '../status/self-test/receiver-client.ts';
 
 /** Lambda stops the function after 15 minutes, and the result must be counted before that. */
 const SELF_TEST_TIMEOUT_MS = 14 * 60_000;

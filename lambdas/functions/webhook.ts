@@ -1,10 +1,10 @@
-import type { Alert } from '../../core/features/watch/alerts.ts';
+import type { Alert } from '../../core/watch/alerts.ts';
 import { invokeAsync } from '../aws/functions.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readWebhookSecrets } from '../base/secrets.ts';
-import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../features/webhook/senders.ts';
+import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../watch/webhook-senders.ts';
 import {
   createTextResponse,
   type FunctionUrlEvent,

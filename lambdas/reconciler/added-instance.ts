@@ -8,17 +8,17 @@ import {
   isInstanceStarting,
 } from '../../core/data/added-instance.ts';
 import { isInstanceServing } from '../../core/data/database-state.ts';
-import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
-import { getApprovedAppOr } from '../../core/engine/approvals/terms.ts';
-import { findIntentHolder } from '../../core/engine/intent.ts';
-import type { Note } from '../../core/engine/runner/notes.ts';
-import { secondsSince } from '../../core/engine/runner/waiting.ts';
+import { isAdjustmentDue } from '../../core/operation/adjustment-due.ts';
+import { getApprovedAppOr } from '../../core/plan/terms.ts';
+import { findIntentHolder } from '../../core/operation/intent.ts';
+import type { Note } from '../../core/events/notes.ts';
+import { secondsSince } from '../../core/operation/waiting.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
 import { getAddedInstanceClient } from '../data/kinds.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { INSTANCE_DELETION_DEFERRED } from '../steps/rollback.ts';
 import { recordNoteOnce } from './rollback-log.ts';

@@ -1,12 +1,12 @@
-import { getHeartbeatInterval_s } from '../../core/engine/folds/interruption.ts';
-import { findIntentHolder } from '../../core/engine/intent.ts';
-import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { secondsSince } from '../../core/engine/runner/waiting.ts';
+import { getHeartbeatInterval_s } from '../../core/operation/folds/interruption.ts';
+import { findIntentHolder } from '../../core/operation/intent.ts';
+import type { NewEvent } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { secondsSince } from '../../core/operation/waiting.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
 import { findSignOfAppAtHome } from '../../core/reconciler/sign-of-home.ts';
 import { findInterruption, wouldUndoMissedMoveHome } from '../../core/steps/interruption.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { doBothRegionsClaimWriter } from './disputed-writer.ts';
 
@@ -14,7 +14,7 @@ const ACTOR = 'muster:reconciler';
 
 /**
  * Writes heartbeats to a promote's stream, so that a gap shows that Muster was interrupted. After a gap, records
- * whether people may have moved the application home. The steps wait for that record (core/engine/runner/holds.ts).
+ * whether people may have moved the application home. The steps wait for that record (core/runner/holds.ts).
  */
 export async function recordInterruptionCheck(
   history: ApplicationHistory,

@@ -1,9 +1,9 @@
-import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
-import { findUnfinishedFailback } from '../../core/engine/unfinished-failback.ts';
+import { isAdjustmentDue } from '../../core/operation/adjustment-due.ts';
+import { findUnfinishedFailback } from '../../core/operation/unfinished-failback.ts';
 import { areUsersServed } from '../../core/plan/placement/user-state.ts';
 import { summarizeUsers } from '../../core/plan/placement/users.ts';
 import { checkBakeEnd } from '../../core/steps/guard.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { applySettings } from '../steps/rollback.ts';
 import { listStaticPageSettings } from './adjust.ts';

@@ -1,8 +1,8 @@
 import { isSameIgnoringWording } from '../../core/base/same.ts';
-import type { FenceDecision } from '../../core/engine/fence/decide.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { FenceDecision } from '../../core/operation/fence/decide.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
-import type { ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ReconcilerDependencies } from '../ledger/recent-operations.ts';
 
 type FenceReading = Omit<FenceDecision, 'changes'>;
 

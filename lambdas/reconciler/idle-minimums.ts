@@ -1,14 +1,14 @@
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { SIDES } from '../../core/base/side.ts';
-import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
-import { findReturnToBothRegions } from '../../core/engine/rotation.ts';
+import { isAdjustmentDue } from '../../core/operation/adjustment-due.ts';
+import { findReturnToBothRegions } from '../../core/operation/rotation.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { findDueRollback, hasLaterPendingRollback } from '../../core/reconciler/due.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { observeStandbyPin } from '../traffic/rotation.ts';
 import { recordNoteOnce } from './rollback-log.ts';

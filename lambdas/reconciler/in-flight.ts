@@ -1,6 +1,6 @@
-import type { Operation } from '../../core/engine/operation.ts';
-import { findInFlightCountToRecord } from '../../core/engine/runner/pace.ts';
-import type { MinutelyRunDependencies, RecentOperations } from '../engine/recent-operations.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { findInFlightCountToRecord } from '../../core/runner/pace.ts';
+import type { MinutelyRunDependencies, RecentOperations } from '../ledger/recent-operations.ts';
 
 /** Returns whether an operation was requested and has not ended, which means that it polls AWS. Pure. */
 export const isInFlight = (operation: Operation | undefined): operation is Operation =>

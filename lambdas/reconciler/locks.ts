@@ -1,13 +1,13 @@
 import { assertNever } from '../../core/base/refusals.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
-import { formatNoReturnCause } from '../../core/engine/format/acts.ts';
-import { formatRollbackPromise } from '../../core/engine/format/rollback.ts';
-import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { formatNoReturnCause } from '../../core/wording/acts.ts';
+import { formatRollbackPromise } from '../../core/wording/rollback.ts';
+import type { NewEvent } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { formatRepeatCommand } from '../../core/plan/requests.ts';
 import { type ExecutionObservation, observeExecution, startExecution } from '../aws/executions.ts';
 import { emitMetric } from '../base/metric.ts';
-import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { RecentOperations, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 
 /**
  * How long a lock may exist without an execution. The request and execution normally follow within milliseconds, so

@@ -1,9 +1,9 @@
 import { listEntranceApps } from '../../core/base/config/entrances.ts';
-import { findRoutingHolder } from '../../core/engine/intent.ts';
+import { findRoutingHolder } from '../../core/operation/intent.ts';
 import { getMainDns } from '../../core/plan/placement/main-dns.ts';
 import { listEntrancesLeft } from '../../core/steps/switch-traffic/moved.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { createGuard } from '../steps/guard.ts';
 import { observeEntranceRecords } from '../traffic/record/entrances.ts';
 import { applyRecordChange } from './move-records-later.ts';

@@ -1,9 +1,9 @@
 import { takesNoWrites } from '../../core/data/database-state.ts';
-import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { getLastHomeVerdict } from '../../core/operation/folds/lost-region.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { getRegionPlacement } from '../../core/plan/placement/placement.ts';
 import { isStandbyDetachedBy } from '../../core/steps/verify/detached-database.ts';
-import type { ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 
 /** Notes once that a lost home's stale database runs again. With nothing to fence, no other event shows home's return. */

@@ -1,9 +1,9 @@
-import { findRoutingHolder, getIntent } from '../../core/engine/intent.ts';
+import { findRoutingHolder, getIntent } from '../../core/operation/intent.ts';
 import { listPossibleUserRegions } from '../../core/plan/placement/placement.ts';
 import { getMilestones, hasPassed } from '../../core/steps/diagnosis/milestones.ts';
 import { HEALTH_CHECK_PINNED_NOTE, lacksConfirmedPin } from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { getTrafficClient } from '../traffic/kinds.ts';
 import { recordNoteOnce } from './rollback-log.ts';

@@ -1,6 +1,6 @@
-import { findApprovedRound } from '../../core/engine/operation.ts';
+import { findApprovedRound } from '../../core/operation/operation.ts';
 import { invokeAsync } from '../aws/functions.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 
 const MINUTE_MS = 60_000;
 

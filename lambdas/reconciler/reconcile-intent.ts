@@ -1,10 +1,10 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts';
-import { findFenceHolder, findIntentHolder, getIntentFor, isMoveUnderWay } from '../../core/engine/intent.ts';
-import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { listFenceActsInForce, planWorkerRestart } from '../../core/engine/undo.ts';
+import { decideFence, type FenceScope } from '../../core/operation/fence/decide.ts';
+import { findFenceHolder, findIntentHolder, getIntentFor, isMoveUnderWay } from '../../core/operation/intent.ts';
+import type { NewEvent } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { listFenceActsInForce, planWorkerRestart } from '../../core/operation/undo.ts';
 import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import {
@@ -15,9 +15,9 @@ import {
 } from '../../core/reconciler/divergence.ts';
 import { checkGuardedChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
 import { listStrandedWorkers } from '../../core/steps/switch-workers/to-dos.ts';
-import { loadOperation } from '../engine/ledger.ts';
-import { readCurrentPlacement } from '../engine/placement-history.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import { loadOperation } from '../ledger/ledger.ts';
+import { readCurrentPlacement } from '../evidence/placement-history.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { applySettings } from '../steps/rollback.ts';

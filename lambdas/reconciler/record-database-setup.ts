@@ -1,9 +1,9 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import { isApplicationDue } from '../../core/base/turns.ts';
-import { findIntendedRegion } from '../../core/engine/intent.ts';
+import { findIntendedRegion } from '../../core/operation/intent.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { getRebuildClient } from '../data/kinds.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { isInFlight } from './in-flight.ts';
 
 /** The hourly schedule avoids the full hour, when many other schedules run. */

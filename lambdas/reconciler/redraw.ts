@@ -1,9 +1,9 @@
-import { hasReport } from '../../core/engine/has-report.ts';
-import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { hasReport } from '../../core/operation/has-report.ts';
+import type { LedgerRecord } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { hasBaseExpiredBetween } from '../../core/steps/report/base-backup.ts';
 import { invokeRedraw } from '../aws/functions.ts';
-import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { RecentOperations, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { findRootMessage } from '../slack/notify/view.ts';
 
 /** How long a message may lag before it is redrawn. This lets the DynamoDB stream's own retries run first. */

@@ -1,9 +1,9 @@
 import type { FailedAdjustment } from '../../core/aws/changes.ts';
 import { isSameIgnoringWording } from '../../core/base/same.ts';
-import type { EventData } from '../../core/engine/ledger/ledger.ts';
-import type { Note } from '../../core/engine/runner/notes.ts';
-import type { StepId } from '../../core/engine/runner/steps.ts';
-import type { Ledger } from '../engine/ledger.ts';
+import type { EventData } from '../../core/events/events.ts';
+import type { Note } from '../../core/events/notes.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
+import type { Ledger } from '../ledger/ledger.ts';
 
 /**
  * Returns whether the ledger already has these failures with the same causes. It ignores the text of a failure, because

@@ -1,9 +1,9 @@
 import { isServiceUp, planCapacityRaise } from '../../core/aws/capacity.ts';
 import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
-import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import type { Note } from '../../core/engine/runner/notes.ts';
+import { findIntentHolder, getIntent } from '../../core/operation/intent.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import type { Note } from '../../core/events/notes.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { canRaiseCapacityLater } from '../../core/reconciler/due.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
@@ -11,7 +11,7 @@ import { hasCapacityNote, listSkippedServices } from '../../core/steps/scale-out
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
-import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 

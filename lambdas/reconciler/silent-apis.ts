@@ -1,13 +1,13 @@
-import type { FenceDecision } from '../../core/engine/fence/decide.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { FenceDecision } from '../../core/operation/fence/decide.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { isAliveBehindSilentApis } from '../../core/plan/placement/silent-apis.ts';
 import {
   findFencedTimeBeforeUnreachable,
   getLatestFenceVerdict,
   SILENT_SERVICES_TEXT,
 } from '../../core/steps/fence/verdict.ts';
-import { readCurrentPlacement } from '../engine/placement-history.ts';
-import type { ReconcilerDependencies } from '../engine/recent-operations.ts';
+import { readCurrentPlacement } from '../evidence/placement-history.ts';
+import type { ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 
 /**

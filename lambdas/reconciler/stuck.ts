@@ -1,6 +1,6 @@
 import { findStuckReason } from '../../core/reconciler/stuck.ts';
 import { emitMetric } from '../base/metric.ts';
-import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { RecentOperations, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 
 /** Emits a metric every minute while an operation is stuck. It has an alarm, because people may not be looking at Slack. */
 export async function emitStuckOperationMetric(

@@ -1,4 +1,4 @@
-import { escapeEntities } from '../../core/engine/format/block-kit.ts';
+import { escapeEntities } from '../../core/wording/block-kit.ts';
 
 /**
  * Builds requests in Slack's format for senders other than Slack: the daily self-test and the command line.

@@ -1,6 +1,6 @@
 import { SELF_TEST } from '../../core/base/kinds.ts';
 import { logError } from '../base/log.ts';
-import type { Ledger } from '../engine/ledger.ts';
+import type { Ledger } from '../ledger/ledger.ts';
 
 /** At most one command arrival is recorded in this interval, so that a burst of commands writes only one event. */
 const MIN_RECORD_INTERVAL_MS = 5 * 60_000;

@@ -1,18 +1,18 @@
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { isApprovedByMuster } from '../../core/engine/approvals/armed.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import type { StepResult } from '../../core/engine/runner/protocol.ts';
-import { isAskingAboutStall } from '../../core/engine/runner/stall.ts';
-import type { StepId } from '../../core/engine/runner/steps.ts';
-import { getStepDefinition } from '../../core/operations/registry.ts';
+import { isApprovedByMuster } from '../../core/operation/armed.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
+import { isAskingAboutStall } from '../../core/operation/stall.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
+import { getStepDefinition } from '../../core/flows/registry.ts';
 import { formatStallOverPage, formatStallPage } from '../../core/slack/messages/page.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import { tryCall } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
-import { SINGLE_QUICK_TRY } from '../engine/page.ts';
-import { recordPageOutcome } from '../engine/page-outcome.ts';
-import type { StepDependencies } from '../engine/runner/dependencies.ts';
-import { recordStepNote } from '../engine/runner/step-events.ts';
+import { SINGLE_QUICK_TRY } from '../runner/paging.ts';
+import { recordPageOutcome } from '../runner/page-outcome.ts';
+import type { StepDependencies } from '../runner/dependencies.ts';
+import { recordStepNote } from '../runner/step-events.ts';
 
 /**
  * Pages once for a stalled step, and resolves the incident when the step ends. The step's own function sends the page,
@@ -29,7 +29,7 @@ export async function updateStallPage(
   const isOver = status === 'done' || status === 'stop';
   const wasPaged = operation.notes.some((entry) => entry.step === step && entry.note.kind === 'stall-paged');
   const isDue = isOver ? wasPaged : !wasPaged && isAskingAboutStall(operation.steps.get(step));
-  // Skip an automatic promote, which already pages for every pause (lambdas/features/armed/page.ts).
+  // Skip an automatic promote, which already pages for every pause (lambdas/watch/armed/page.ts).
   if (!isDue || isApprovedByMuster(operation)) return;
   if (!getStepDefinition(step).permissions.includes('page-people')) return;
   const page = {

@@ -5,7 +5,7 @@ import type { SignedRequest } from '../../core/slack/inbound.ts';
 import { matchesConfiguredApp, parseRequestOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
 import type { Environment } from '../base/environment.ts';
 import { readSigningSecret } from '../base/secrets.ts';
-import { createLedger } from '../engine/ledger.ts';
+import { createLedger } from '../ledger/ledger.ts';
 import { connectSlack } from './connect.ts';
 import { assertNotAwsIdentity, type RequestContext } from './context.ts';
 import { isSignedWithKey } from './receiver/verify.ts';

@@ -3,7 +3,7 @@ import type { AddedInstance } from '../../core/data/added-instance.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { getAddedInstanceClient } from '../data/kinds.ts';
-import type { StepChange, StepContext } from '../engine/runner/step.ts';
+import type { StepChange, StepContext } from '../runner/step.ts';
 
 export interface CreateInstanceAction {
   readonly instance: AddedInstance;

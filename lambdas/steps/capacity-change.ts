@@ -8,9 +8,9 @@ import {
 } from '../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../core/aws/topology.ts';
 import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
-import type { StepState } from '../../core/engine/folds/steps.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import type { StepChange } from '../engine/runner/step.ts';
+import type { StepState } from '../../core/operation/folds/steps.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import type { StepChange } from '../runner/step.ts';
 
 /** Sets one service's capacity in one region to absolute numbers. Used by `prewarm`, `scale-out`, `fence` and `close`. */
 export interface CapacityAction {

@@ -13,11 +13,11 @@ import type { Observed } from '../../core/base/observed.ts';
 import { evaluateStoreReplication } from '../../core/data/evaluate.ts';
 import type { ReplicationDirection } from '../../core/data/store.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
-import { formatStoreName } from '../../core/engine/format/stores.ts';
-import type { StepDefinition } from '../../core/engine/runner/step-definition.ts';
+import { formatStoreName } from '../../core/wording/stores.ts';
+import type { StepDefinition } from '../../core/runner/step-definition.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { observeStores } from '../data/stores.ts';
-import type { Step } from '../engine/runner/step.ts';
+import type { Step } from '../runner/step.ts';
 
 /** A short timeout for calls to home, which may not answer. */
 const HOME_TIMEOUT_MS = 3_000;

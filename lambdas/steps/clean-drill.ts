@@ -1,8 +1,8 @@
 import type { Adjustments } from '../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { withKeepRules } from '../../core/engine/kept-capacity.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { planRollback } from '../../core/engine/undo.ts';
+import { withKeepRules } from '../../core/operation/kept-capacity.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { planRollback } from '../../core/operation/undo.ts';
 import type { Guard } from './guard.ts';
 import { applySettings } from './rollback.ts';
 

@@ -1,11 +1,11 @@
 import { listFurtherEntrances } from '../../core/base/config/entrances.ts';
-import { isRescueMove } from '../../core/engine/entrances.ts';
+import { isRescueMove } from '../../core/operation/entrances.ts';
 import { listEntranceServices } from '../../core/plan/capacity/entrance-services.ts';
 import { readBalancerHosts } from '../aws/targets.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY, withShortTimeout } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
-import type { StepContext } from '../engine/runner/step.ts';
+import type { StepContext } from '../runner/step.ts';
 
 /**
  * Marks the services that serve only further entrances. In an outage, the main entrance's users do not wait for them,

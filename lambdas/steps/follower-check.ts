@@ -6,7 +6,7 @@ import { formatRepeatCommand } from '../../core/plan/requests.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
-import type { Decision, Step, StepContext } from '../engine/runner/step.ts';
+import type { Decision, Step, StepContext } from '../runner/step.ts';
 
 /** Returns why the plan's target will never follow the writer, with the next action. Undefined if it may. */
 export function findLostFollowerReason(

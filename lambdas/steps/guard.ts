@@ -1,5 +1,5 @@
-import { findIntentHolder } from '../../core/engine/intent.ts';
-import { areUsersPromoted } from '../../core/engine/rotation.ts';
+import { findIntentHolder } from '../../core/operation/intent.ts';
+import { areUsersPromoted } from '../../core/operation/rotation.ts';
 import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import { withUsersInBothRegions } from '../../core/plan/placement/both-regions.ts';
 import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/placement/home.ts';
@@ -10,10 +10,10 @@ import {
   type GuardRefusal,
   mayLowerOthersCount,
 } from '../../core/steps/guard.ts';
-import type { Dependencies } from '../engine/dependencies.ts';
-import { loadOperation } from '../engine/ledger.ts';
-import { AWS_OBSERVER } from '../engine/observer.ts';
-import { type ApplicationHistory, readNewestOperationId } from '../engine/recent-operations.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
+import { loadOperation } from '../ledger/ledger.ts';
+import { AWS_OBSERVER } from '../runner/observer.ts';
+import { type ApplicationHistory, readNewestOperationId } from '../ledger/recent-operations.ts';
 
 /** Changes that follow each other within this time share one observation. */
 const OBSERVATION_TTL_MS = 5_000;

@@ -1,9 +1,9 @@
 import { getFunctionRoleName } from '../../core/base/access.ts';
 import { getDeployedFunctionName } from '../../core/base/names.ts';
-import type { StepInput } from '../../core/engine/runner/protocol.ts';
-import type { Permission } from '../../core/engine/runner/step-definition.ts';
+import type { StepInput } from '../../core/runner/protocol.ts';
+import type { Permission } from '../../core/runner/step-definition.ts';
 import { toCallFailure } from '../base/errors.ts';
-import type { Dependencies } from '../engine/dependencies.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
 import { type Refusal, writeSpareKey } from '../traffic/stop/spare-key.ts';
 
 /**

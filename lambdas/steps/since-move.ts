@@ -1,7 +1,7 @@
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { listOperationsSinceMoveAway } from '../../core/steps/report/failback-summary.ts';
-import type { Ledger } from '../engine/ledger.ts';
-import { loadOperationsBackTo } from '../engine/recent-operations.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 
 /** Returns the promote that `operation` reverses, however old it is, and all later operations. Oldest first. */
 export async function loadOperationsSinceMove(ledger: Ledger, operation: Operation): Promise<readonly Operation[]> {

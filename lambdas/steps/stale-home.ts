@@ -4,8 +4,8 @@ import type { Observed } from '../../core/base/observed.ts';
 import { known, unknown } from '../../core/base/observed.ts';
 import { getRebuild, isStandbyRebuild } from '../../core/data/rebuild.ts';
 import { type DatabaseShape, withDeletedPartsRestored } from '../../core/data/shape.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { getStepData } from '../../core/engine/runner/step-data.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { getStepData } from '../../core/runner/step-data.ts';
 import { findUnseenFinalSnapshot, getLatestVerifiedSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { type StaleSnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
@@ -13,9 +13,9 @@ import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/database-client.ts';
 import { getRebuildClient } from '../data/kinds.ts';
-import type { Ledger } from '../engine/ledger.ts';
-import { loadOperationsBackTo } from '../engine/recent-operations.ts';
-import type { StepContext } from '../engine/runner/step.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
+import type { StepContext } from '../runner/step.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 
 /** Returns the rebuild client. Its "home" is the side being rebuilt, which may be the standby (`orientAppForRebuild`). */

@@ -1,5 +1,5 @@
 import { tryCallWithin } from '../base/wait-budget.ts';
-import type { StepContext } from '../engine/runner/step.ts';
+import type { StepContext } from '../runner/step.ts';
 import { probeHealth } from '../plan/observe-front-doors.ts';
 
 /** A short timeout, because this check delays the step's next change. */

@@ -4,7 +4,7 @@ import type { Observed } from '../../core/base/observed.ts';
 import { isSameResource } from '../../core/base/resources.ts';
 import { findServiceStartStep } from '../../core/plan/capacity/capacity-calls.ts';
 import { areWorkersLeftBehind } from '../../core/steps/scale-out/skipped.ts';
-import type { Decision, StepContext } from '../engine/runner/step.ts';
+import type { Decision, StepContext } from '../runner/step.ts';
 import { type CapacityAction, findCapacityGap } from './capacity-change.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
 

@@ -1,7 +1,7 @@
 import { findWriterRegion, getWriterMovement } from '../../core/data/database-state.ts';
-import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
-import { formatWriterBackPauseReason, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
-import type { Decision, StepContext } from '../engine/runner/step.ts';
+import type { NewEvent } from '../../core/events/events.ts';
+import { formatWriterBackPauseReason, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/operation/writer-back.ts';
+import type { Decision, StepContext } from '../runner/step.ts';
 import type { GoalObservation } from './goal-state.ts';
 import { listDatabaseEvents } from './promote-database/step.ts';
 import { getAge_s } from './promote-database/stuck.ts';

@@ -2,7 +2,7 @@ import { devNull } from 'node:os';
 import type { Config } from '../../core/base/config/schema.ts';
 import { SIDES } from '../../core/base/side.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { openPort } from '../../simulator/aws/port.ts';
 import { type Clock, WallClock } from '../../simulator/clock.ts';
 import { openApplicationPort } from '../application/port.ts';

@@ -1,4 +1,4 @@
-import type { Block } from '../../core/engine/format/block-kit.ts';
+import type { Block } from '../../core/wording/block-kit.ts';
 import { stateOf } from '../../simulator/slack/inputs.ts';
 import { isObject, type Json, objectOf, objectsOf, stringOf, wordsOf } from '../../simulator/slack/json.ts';
 import type { Message, View } from '../../simulator/slack/model.ts';

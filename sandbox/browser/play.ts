@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { getPhase } from '../../core/slack/messages/state.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import { type Breaker, createBreaker } from '../ports/breakage.ts';

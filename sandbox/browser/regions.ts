@@ -1,6 +1,6 @@
 import { SIDES } from '../../core/base/side.ts';
 import { formatCountNouns } from '../../core/compute/kinds.ts';
-import { capitalize } from '../../core/engine/format/text.ts';
+import { capitalize } from '../../core/wording/text.ts';
 import { applicationState } from '../ports/state.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';

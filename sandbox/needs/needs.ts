@@ -1,6 +1,6 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { groupBy } from '../../core/base/group-by.ts';
-import { isStepId } from '../../core/engine/runner/steps.ts';
+import { isStepId } from '../../core/base/step-rules.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
 import { getStandInFunctions } from '../world/modes.ts';
 import { type Endpoint, playTrial, type Target, type Trial } from './play.ts';

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import type { Pause } from '../../core/engine/folds/pauses.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Pause } from '../../core/operation/folds/pauses.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { Message } from '../../simulator/slack/model.ts';
 import type { Played } from '../explorer/play.ts';
 import { PLAIN_ACT, PLAIN_TROUBLE, type Run } from '../explorer/run.ts';

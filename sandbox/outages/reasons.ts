@@ -1,8 +1,8 @@
 import { servesBoth } from '../../core/base/config/serves.ts';
 import { formatDuration } from '../../core/base/units.ts';
 import { getLargestLoss_s } from '../../core/data/stores.ts';
-import { isApprovedByMuster } from '../../core/engine/approvals/armed.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { isApprovedByMuster } from '../../core/operation/armed.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { getTrafficKind, needsRoute53 } from '../world/kinds/traffic.ts';
 import { isTouched, OUTAGE_MINUTES, type PastOutage } from '../world/past-outages.ts';
 import { frontOf } from '../world/seed-balancers.ts';

@@ -1,4 +1,4 @@
-import { isApprovedByMuster } from '../../core/engine/approvals/armed.ts';
+import { isApprovedByMuster } from '../../core/operation/armed.ts';
 import type { Played } from '../explorer/play.ts';
 import { lost_ms } from '../rehearsal/measure.ts';
 import { getDatabaseId } from '../world/databases.ts';

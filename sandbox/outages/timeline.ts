@@ -1,4 +1,4 @@
-import { STEP_RULES } from '../../core/engine/runner/steps.ts';
+import { STEP_RULES } from '../../core/base/step-rules.ts';
 import { renderMessage } from '../../simulator/slack/render.ts';
 import type { RefusedWrite } from '../application/respond.ts';
 import type { Played } from '../explorer/play.ts';

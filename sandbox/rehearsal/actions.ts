@@ -1,5 +1,5 @@
 import type { RefusalCode } from '../../core/base/refusals.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { Service } from '../../simulator/aws/service.ts';
 import { fieldsOf } from '../../simulator/slack/inputs.ts';
 import { type Json, objectsOf } from '../../simulator/slack/json.ts';

@@ -1,6 +1,6 @@
-import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/engine/approvals/armed.ts';
-import { toEvents } from '../../core/engine/ledger/ledger.ts';
-import { HOLD_REASONS } from '../../core/features/armed/decide.ts';
+import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/operation/armed.ts';
+import { toEvents } from '../../core/events/events.ts';
+import { HOLD_REASONS } from '../../core/watch/armed/decide.ts';
 import type { World } from '../world/world.ts';
 import { findArmedRequest } from './scenarios/armed.ts';
 

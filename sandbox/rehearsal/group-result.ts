@@ -1,6 +1,6 @@
 import { listGroupMembers } from '../../core/config/groups.ts';
-import type { OperationOutcome } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { OperationOutcome } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { World } from '../world/world.ts';
 import { measure, round } from './measure.ts';
 

@@ -1,5 +1,5 @@
-import { toEvents } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { toEvents } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import { DISCONNECT_TIMEOUT_MINUTES, IDLE_BEFORE_DELETE_MINUTES } from '../../core/steps/delete-stale/stale.ts';

@@ -1,5 +1,5 @@
 import { getHostToResolve } from '../../core/aws/alias.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { IsolateData } from '../../core/steps/isolate/definition.ts';
 import { findIsolationResult } from '../../core/steps/isolate/result.ts';
 import { outage } from '../application/user.ts';

@@ -1,6 +1,6 @@
 import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import { toCanonicalJson } from '../../core/base/canonical.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { describeRecord } from '../../simulator/aws/services/route-53/operations.ts';
 import { publishedAt, type RecordSet } from '../../simulator/aws/services/route-53/records.ts';
 import type { RunningApplication } from '../world/applications.ts';

@@ -1,6 +1,6 @@
 import { getHostToResolve } from '../../core/aws/alias.ts';
 import { SIDES } from '../../core/base/side.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { outage } from '../application/user.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { getDatabaseId } from '../world/databases.ts';

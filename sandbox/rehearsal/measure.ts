@@ -1,6 +1,6 @@
 import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { Rds } from '../../simulator/aws/services/rds/rds.ts';
 import { firstAnswered } from '../../simulator/aws/services/route-53/answers.ts';
 import type { Application } from '../application/application.ts';

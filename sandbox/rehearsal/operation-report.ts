@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
-import { toEvents } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import type { OperationReport } from '../../core/features/report/content.ts';
-import { buildReportContext } from '../../core/features/report/context.ts';
-import { buildReport } from '../../core/features/report/report.ts';
+import { toEvents } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import type { OperationReport } from '../../core/report/content.ts';
+import { buildReportContext } from '../../core/report/context.ts';
+import { buildReport } from '../../core/report/report.ts';
 import type { World } from '../world/world.ts';
 
 /** Returns the report that `muster report` would show, read from the simulated ledger without an AWS call. */

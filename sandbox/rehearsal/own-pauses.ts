@@ -1,5 +1,5 @@
-import { findPauseDecision } from '../../core/engine/approvals/pause-decision.ts';
-import { getStepRules } from '../../core/engine/runner/steps.ts';
+import { findPauseDecision } from '../../core/approvals/pause-decision.ts';
+import { getStepRules } from '../../core/base/step-rules.ts';
 import { listPausedSteps } from '../../core/slack/messages/state.ts';
 import { getAnswer } from '../world/own-functions.ts';
 import type { World } from '../world/world.ts';

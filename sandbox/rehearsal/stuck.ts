@@ -1,4 +1,4 @@
-import { getStepRules } from '../../core/engine/runner/steps.ts';
+import { getStepRules } from '../../core/base/step-rules.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
 

@@ -1,5 +1,5 @@
 import { addDays, toLocalTime } from '../../core/base/calendar.ts';
-import type { ReminderAction } from '../../core/features/reminders/ids.ts';
+import type { ReminderAction } from '../../core/reminders/ids.ts';
 import type { Random } from '../../simulator/random.ts';
 import { interactiveElements } from '../../simulator/slack/blocks.ts';
 import { stringOf } from '../../simulator/slack/json.ts';

@@ -1,6 +1,6 @@
 import { toLocalTime } from '../../core/base/calendar.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { parseReminderAction } from '../../core/features/reminders/ids.ts';
+import { parseReminderAction } from '../../core/reminders/ids.ts';
 import { interactiveElements } from '../../simulator/slack/blocks.ts';
 import { isObject, type Json, objectOf, stringOf } from '../../simulator/slack/json.ts';
 import type { Message } from '../../simulator/slack/model.ts';

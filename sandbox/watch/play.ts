@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { isArmedRequest } from '../../core/engine/approvals/armed.ts';
+import { isArmedRequest } from '../../core/operation/armed.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { sampleLoad } from '../world/capacity.ts';

@@ -2,7 +2,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { getEksVariables, listEksClusters, pickClusterConfig } from '../../core/compute/eks/clusters.ts';
 import { getEksFunctions, getEksRoleName, listDriverVerbs } from '../../core/compute/eks/names.ts';
 import type { CountAnswer, CountEvent } from '../../core/drivers/protocol.ts';
-import { EKS_DRIVER_FUNCTION } from '../../core/operations/functions.ts';
+import { EKS_DRIVER_FUNCTION } from '../../core/flows/functions.ts';
 import { toJsonResponse } from '../../simulator/aws/services/eks/api-server.ts';
 import type { Workload } from '../../simulator/aws/services/eks/workload.ts';
 import type { Host } from '../../simulator/network/hosts.ts';

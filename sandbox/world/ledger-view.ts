@@ -1,9 +1,9 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { createStreamNames, parseStream } from '../../core/base/streams.ts';
-import type { LedgerEvent, LedgerRecord } from '../../core/engine/ledger/ledger.ts';
-import { parseStoredEvent } from '../../core/engine/ledger/stored.ts';
-import { foldOperation, type Operation } from '../../core/engine/operation.ts';
+import type { LedgerEvent, LedgerRecord } from '../../core/events/events.ts';
+import { parseStoredEvent } from '../../core/ledger/stored.ts';
+import { foldOperation, type Operation } from '../../core/operation/operation.ts';
 import type { TableChange } from '../../simulator/aws/services/dynamodb/table.ts';
 import type { Item } from '../../simulator/aws/services/dynamodb/values.ts';
 

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getDeployedFunctionName } from '../../core/base/names.ts';
 import type { Side } from '../../core/base/side.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { failCalls } from './api-faults.ts';
 import type { RunningApplication } from './applications.ts';
 import { beginShortage } from './kinds/compute.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BundleReport, bundleReport } from '../../bench/bundles.ts';
 import { bundlesText, WORTH_A_LOOK_BYTES } from '../../bench/bundles-text.ts';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
-import { ALL_FUNCTIONS, LAMBDA_BUNDLES, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { ALL_FUNCTIONS, LAMBDA_BUNDLES, MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { resolvePackagePath } from '../../infra/package-path.ts';
 import { type Bundle, buildConfigured } from '../../scripts/build.ts';
 

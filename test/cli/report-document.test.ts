@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { remoteCommand } from '../../cli/remote.ts';
-import { buildLostRowsAppendix } from '../../core/features/report/lost-rows.ts';
-import { buildReport } from '../../core/features/report/report.ts';
+import { buildLostRowsAppendix } from '../../core/report/lost-rows.ts';
+import { buildReport } from '../../core/report/report.ts';
 import type { CliResponse } from '../../core/slack/inbound.ts';
 import { CliResponder } from '../../lambdas/slack/cli-responder.ts';
-import { buildPromote } from '../core/features/lost-rows/promote.ts';
+import { buildPromote } from '../core/report/lost-rows-promote.ts';
 import { hashText } from '../core/fixture.ts';
 import { endedPromote, OPERATION_ID, TEAM_CONFIG } from '../core/messages-world.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { ROOT } from '../contract/sources.ts';
 
 const parsed = parseConfig(readFileSync(join(ROOT, 'muster.yaml'), 'utf8'));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { parseConfig } from '../../core/config/parse.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { openApplicationPort } from '../../sandbox/application/port.ts';
 import { findCountDriverHost } from '../../sandbox/world/count-drivers.ts';
 import { openPort } from '../../simulator/aws/port.ts';

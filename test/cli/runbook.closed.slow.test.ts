@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { MAX_SECRET_BYTES, parseSecretHeaders, RESERVED_HEADERS } from '../../core/aws/secret-headers.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { SECRET_HEADERS_BASH } from '../../core/features/runbook/bash/requests.ts';
+import { SECRET_HEADERS_BASH } from '../../core/runbook/bash/requests.ts';
 import { UNUSABLE_SECRETS } from '../core/unusable-secrets.ts';
 import { type Answers, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
 

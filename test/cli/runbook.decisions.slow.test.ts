@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { type Answers, config, HOME, play, playWithSameNames, SILENT, STANDBY, shop } from './runbook-answers.ts';
 
 describe('promote-dr.sh', () => {

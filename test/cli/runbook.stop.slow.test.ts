@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { renderRunbookPage } from '../../core/features/runbook/page.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbookPage } from '../../core/runbook/page.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { hasCli } from '../sim/aws-terminal.ts';
 import { buildShape, formatShape, type ShapeWord } from '../sim/stories/shape.ts';
 import { keepAwsLoaded } from '../warm-aws.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { runbookCommand } from '../../cli/runbook.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { config as example, shop } from './runbook-answers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'muster-runbook-'));

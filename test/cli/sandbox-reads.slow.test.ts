@@ -3,7 +3,7 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { ListBucketsCommand, type ListBucketsCommandInput, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSlackCaller } from '../../cli/doctor/slack-api.ts';
-import { getReadinessCheck } from '../../core/features/readiness/checks.ts';
+import { getReadinessCheck } from '../../core/readiness/checks.ts';
 import { STOP_CHECKS } from '../../core/traffic/stop/checks.ts';
 import { getShop } from '../core/fixture.ts';
 import { runDoctor } from './doctor-checks.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatModal, toShownPlan } from '../../client/modal.ts';
-import { section } from '../../core/engine/format/block-kit.ts';
+import { section } from '../../core/wording/block-kit.ts';
 import { CONFIRM_MODAL, GROUP_MODAL, REASON_MODAL } from '../../core/slack/inbound.ts';
 import { renderModalView } from '../../core/slack/messages/view.ts';
 

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { HELPERS_BASH } from '../../core/features/runbook/bash/helpers.ts';
+import { HELPERS_BASH } from '../../core/runbook/bash/helpers.ts';
 import { ROOT } from './sources.ts';
 
 /** In place of the real command line: it says how it was called, and opens no connection. */

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { LAMBDA_BUNDLES } from '../../core/operations/functions.ts';
+import { LAMBDA_BUNDLES } from '../../core/flows/functions.ts';
 import { embedConfigInBundle } from '../../infra/bundles.ts';
 import { type Bundle, buildConfigured, buildLambdas } from '../../scripts/build.ts';
 import { ROOT } from './sources.ts';
@@ -31,7 +31,7 @@ const receiver = (): Bundle => {
   return found;
 };
 
-test('the built bundles are those that core/operations/functions.ts names', async () => {
+test('the built bundles are those that core/flows/functions.ts names', async () => {
   expect(bundles.map((each) => each.bundle)).toEqual(LAMBDA_BUNDLES);
   for (const { file, bytes } of bundles) expect((await stat(file)).size).toBe(bytes);
 });
@@ -171,6 +171,6 @@ test('the configuration is embedded only in bundles that use it', async () => {
   expect(embedConfigInBundle('exports.a = MUSTER_CONFIG;', config)).toMatch(/^const MUSTER_CONFIG=/);
 });
 
-test('every bundle that core/operations/functions.ts names has its source', () => {
+test('every bundle that core/flows/functions.ts names has its source', () => {
   for (const name of LAMBDA_BUNDLES) expect(existsSync(join(ROOT, `lambdas/functions/${name}.ts`)), name).toBe(true);
 });

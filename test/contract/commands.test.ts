@@ -27,7 +27,7 @@ test('every command has its own handler in a file of the same name, and every ha
   expect(new Set(Object.values(COMMAND_HANDLERS)).size).toBe(own.length + 2);
   const table = listSources().find(({ path }) => path === 'lambdas/functions/handlers.ts')?.text ?? '';
   for (const file of [...own, 'vote', 'show-plan']) {
-    expect(table).toMatch(new RegExp(`from '\\.\\./(slack/commands|features/[a-z-]+)/${file}\\.ts'`));
+    expect(table).toMatch(new RegExp(`from '\\.\\./[a-z/-]+/${file}\\.ts'`));
   }
 });
 
@@ -59,7 +59,7 @@ describe.each(rows)('/dr $name', (row) => {
     );
     if (row.operationKind === undefined) return;
     expect(findCommandByModal(row.operationKind)).toBe(row);
-    // Refusals name the command that starts a kind of operation by the kind (core/engine/approvals/votes.ts).
+    // Refusals name the command that starts a kind of operation by the kind (core/approvals/votes.ts).
     expect([row.operationKind, OPERATION_KINDS]).toEqual([name, expect.arrayContaining([name])]);
     expect(row.role).not.toBe('anyone');
   });
@@ -125,7 +125,7 @@ test('the check for branching on command names detects comparisons, cases and re
 
 test('every feature with dialogs is registered', () => {
   const named = listSources().flatMap(({ path, text }) =>
-    path.startsWith('lambdas/features/') ? [...text.matchAll(/export const (\w+): FindFeatureModal/g)] : [],
+    path.startsWith('lambdas/') ? [...text.matchAll(/export const (\w+): FindFeatureModal/g)] : [],
   );
   const table = listSources().find(({ path }) => path === 'lambdas/functions/modals.ts')?.text ?? '';
   expect(named.length).toBeGreaterThan(1);

@@ -38,7 +38,7 @@ test.each([
 });
 
 test('only core/checks/finding-ids.ts reads the text of a finding’s id', () => {
-  expect(files.map(({ path }) => path)).toContain('core/features/armed/holding-findings.ts');
+  expect(files.map(({ path }) => path)).toContain('core/watch/armed/holding-findings.ts');
   const wrong = files.flatMap(({ path, code }) =>
     code
       .split('\n')

@@ -8,14 +8,15 @@ const ADAPTERS = [
   'lambdas/drivers',
   'lambdas/checks',
   'lambdas/compute',
-  'lambdas/engine/ledger.ts',
-  'lambdas/engine/macs.ts',
-  'lambdas/engine/verdict-records.ts',
-  'lambdas/slack',
+  'lambdas/ledger/ledger.ts',
+  'lambdas/ledger/macs.ts',
+  'lambdas/evidence/verdict-records.ts',
+  'lambdas/slack/caller.ts',
+  'lambdas/slack/encode-requests.ts',
 ];
 
 /** These only read. An audit reads the data as the planning function does, and doctor reads operations as the deploy check does. */
-const OBSERVERS = ['lambdas/data/stores.ts', 'lambdas/plan/observe.ts', 'lambdas/features/deploy-check/preview.ts'];
+const OBSERVERS = ['lambdas/data/stores.ts', 'lambdas/plan/observe.ts', 'lambdas/deploy-check/preview.ts'];
 
 /**
  * Who may import whom. A folder may always import itself. Packages and node's modules are free but in `core`.

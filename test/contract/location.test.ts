@@ -12,13 +12,13 @@ const RAW_FACTS: Record<string, RegExp> = {
 /** Code that asks something else than where an application runs or should run, with the facts that it may read. */
 const EXCEPTIONS: Record<string, readonly string[]> = {
   // The two answers, and the facts themselves.
-  'core/engine/location.ts': ['restored', 'chosen', 'reported'],
-  'core/engine/intent.ts': ['restored', 'intent'],
+  'core/operation/location.ts': ['restored', 'chosen', 'reported'],
+  'core/operation/intent.ts': ['restored', 'intent'],
   'core/plan/placement/moved-by-hand.ts': ['chosen'],
-  'lambdas/engine/placement-history.ts': ['chosen'],
+  'lambdas/evidence/placement-history.ts': ['chosen'],
 
   // The reconciler produces the report. Its duties belong to one move, and end by that move's own events.
-  'core/engine/jobs.ts': ['restored', 'reported'],
+  'core/operation/jobs.ts': ['restored', 'reported'],
   'core/reconciler/divergence.ts': ['reported', 'intent'],
   'core/reconciler/due.ts': ['restored'],
   'core/steps/guard.ts': ['intent'],
@@ -28,20 +28,20 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   'lambdas/reconciler/reconcile-intent.ts': ['reported'],
 
   // So do a move's tasks, and the duties that a deployment would drop.
-  'core/features/deploy-check/dropped.ts': ['restored'],
-  'core/features/deploy-check/lowered.ts': ['restored'],
-  'core/operations/follow-ups.ts': ['restored'],
-  'core/operations/skipped-work.ts': ['restored'],
+  'core/deploy-check/dropped.ts': ['restored'],
+  'core/deploy-check/lowered.ts': ['restored'],
+  'core/flows/follow-ups.ts': ['restored'],
+  'core/flows/skipped-work.ts': ['restored'],
   'core/slack/messages/step-to-dos.ts': ['reported'],
-  'lambdas/features/status/moved-partners.ts': ['restored'],
+  'lambdas/status/moved-partners.ts': ['restored'],
 
   // Only an observation may hide the warning about a fence.
-  'core/features/home-tab/overview.ts': ['chosen'],
-  'core/features/status/application.ts': ['chosen'],
+  'core/status/home-tab/overview.ts': ['chosen'],
+  'core/status/application.ts': ['chosen'],
 
   // Where only people move an application, their choice is the intent.
-  'lambdas/features/readiness/check-fleet.ts': ['chosen'],
-  'lambdas/features/watch/watch-target.ts': ['chosen'],
+  'lambdas/readiness/check-fleet.ts': ['chosen'],
+  'lambdas/watch/watch-target.ts': ['chosen'],
 };
 
 test('no other code derives where an application runs, or where it should run', () => {

@@ -5,8 +5,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { writeDraftConfigFile } from '../../cli/discover/write/write-draft.ts';
 import { withLocalManual } from '../../client/local-manual.ts';
 import { MANUAL_FILES, withInstalledManual } from '../../core/base/manual-path.ts';
-import { renderDocument } from '../../core/features/report/document.ts';
-import { html } from '../../core/features/report/markup.ts';
+import { renderDocument } from '../../core/report/document.ts';
+import { html } from '../../core/report/markup.ts';
 import { isTest, listSources, ROOT, stripComments } from './sources.ts';
 
 /** These write the manual, and print nothing for a team. */

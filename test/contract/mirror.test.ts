@@ -8,10 +8,9 @@ const MAX_FILES_PER_FOLDER = 40;
 /** Test -> why it imports no module of the folder that it mirrors. */
 const EXCUSED: Readonly<Record<string, string>> = {
   'test/core/config/parse.defaults.test.ts': 'The shared fixture calls the parser.',
-  'test/core/engine/folds/rounds.test.ts': 'The shared fixture folds the events.',
-  'test/core/features/below-move.test.ts': 'It checks one rule across several features.',
-  'test/core/features/status/status-message.abandoned-fence.test.ts': 'status-world.ts renders the message.',
-  'test/core/features/status/status-message.detached.test.ts': 'status-world.ts renders the message.',
+  'test/core/operation/folds/rounds.test.ts': 'The shared fixture folds the events.',
+  'test/core/status/status-message.abandoned-fence.test.ts': 'status-world.ts renders the message.',
+  'test/core/status/status-message.detached.test.ts': 'status-world.ts renders the message.',
   'test/lambdas/functions/rules.slow.test.ts': 'Its world in rules/ calls the product.',
   'test/lambdas/slack/notify/failback.test.ts': 'notify-world.ts calls the subject.',
   'test/lambdas/steps/asking.test.ts': 'It checks several steps.',

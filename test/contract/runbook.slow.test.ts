@@ -7,7 +7,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { shellQuote } from '../../core/base/shell.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { buildEntrances } from '../../sandbox/rehearsal/scenarios/entrances.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';
 import { commandsOf, commandsOfScript, complaint } from './aws-commands.ts';

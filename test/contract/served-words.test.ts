@@ -15,22 +15,22 @@ const WORDS_FILE = 'core/plan/untried-writes.ts';
 /** How many such phrases a file may have. */
 const EXCEPTIONS: Readonly<Record<string, number>> = {
   // These ask `areWritesUntried`, and say something else if so.
-  'core/features/report/criteria.ts': 2,
-  'core/features/status/headline.ts': 1,
+  'core/report/criteria.ts': 2,
+  'core/status/headline.ts': 1,
   'core/plan/assessment/served-by-target.ts': 1,
   // The scripts say it after a write of their own.
   'core/data/aurora-global/bash-prepare-move.ts': 1,
-  'core/features/runbook/bash/traffic.ts': 1,
+  'core/runbook/bash/traffic.ts': 1,
   // The hashes of stored reports cover these words.
-  'core/features/report/released/figures.ts': 2,
+  'core/report/released/figures.ts': 2,
   // These explain a rule, or say which part has the users. They report no check.
   'core/data/database-state.ts': 1,
   'core/data/none/rules.ts': 1,
   'core/data/none/runbook.ts': 1,
-  'core/engine/format/notes.ts': 3,
-  'core/features/runbook/commands.ts': 1,
-  'core/features/runbook/page.ts': 1,
-  'core/operations/promote.ts': 1,
+  'core/wording/notes.ts': 3,
+  'core/runbook/commands.ts': 1,
+  'core/runbook/page.ts': 1,
+  'core/flows/promote.ts': 1,
   'core/plan/assessment/assess-move.ts': 1,
   'core/plan/write-forwarding.ts': 1,
   'core/steps/early-traffic/definition.ts': 1,

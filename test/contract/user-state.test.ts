@@ -1,8 +1,21 @@
 import { expect, test } from 'vitest';
 import { listSources, stripComments } from './sources.ts';
 
-const DECIDING_CODE =
-  /^((core|lambdas)\/(engine\/runner|reconciler|steps)\/|core\/engine\/(after-abort|entrances|home-recovery)\.ts)/;
+const DECIDING_FOLDERS = /^(core|lambdas)\/(runner|reconciler|steps)\//;
+const DECIDING_FILES = [
+  'core/approvals/gate.ts',
+  'core/base/step-rules.ts',
+  'core/events/notes.ts',
+  'core/operation/after-abort.ts',
+  'core/operation/entrances.ts',
+  'core/operation/folds/abort.ts',
+  'core/operation/folds/no-return.ts',
+  'core/operation/folds/recorded-acts.ts',
+  'core/operation/home-recovery.ts',
+  'core/operation/stall.ts',
+  'core/operation/stopped-call.ts',
+  'core/operation/waiting.ts',
+];
 const RAW_READ = /\b(canWrite|isDoubted|isOutage|hasPassedChecks|mayUsersFail)\b/g;
 
 /** Code that asks something else than whether users are served, with the names that it may use. */
@@ -20,9 +33,13 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
 
 test('the runner, the reconciler and the steps ask classifyUsers whether users are served', () => {
   const rawReads = listSources()
-    .filter(({ path }) => DECIDING_CODE.test(path))
+    .filter(({ path }) => DECIDING_FOLDERS.test(path) || DECIDING_FILES.includes(path))
     .map(({ path, text }) => [path, [...new Set(stripComments(text).match(RAW_READ))].toSorted()] as const)
     .filter(([, names]) => names.length > 0);
 
   expect(Object.fromEntries(rawReads), 'use core/plan/placement/user-state.ts').toEqual(EXCEPTIONS);
+});
+
+test('each deciding file exists', () => {
+  expect(listSources().map(({ path }) => path)).toEqual(expect.arrayContaining(DECIDING_FILES));
 });

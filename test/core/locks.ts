@@ -1,5 +1,5 @@
-import type { NewEvent, PersonLock } from '../../core/engine/ledger/ledger.ts';
-import { listActiveLocks } from '../../core/engine/person-locks.ts';
+import type { NewEvent, PersonLock } from '../../core/events/events.ts';
+import { listActiveLocks } from '../../core/ledger/person-locks.ts';
 import { OperationStreams } from './messages-world.ts';
 
 const STREAM = 'lock#us-west-2#shop';

@@ -1,4 +1,4 @@
-import type { Block, Message, ModalView } from '../../core/engine/format/block-kit.ts';
+import type { Block, Message, ModalView } from '../../core/wording/block-kit.ts';
 
 /** Renders a message or a dialog as the lines that a person reads. Dates are in UTC, and buttons in brackets. */
 export function renderAsText(shown: Message | ModalView): string {

@@ -1,4 +1,4 @@
-import type { StepId } from '../../core/engine/runner/steps.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
 
 /** Written out, not derived: what safety hangs on is pinned here, and a change of it is seen. */
 export const PROMOTE_STEPS = [

@@ -1,6 +1,6 @@
 import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { known } from '../../core/base/observed.ts';
-import { hashTerms } from '../../core/engine/approvals/terms.ts';
+import { hashTerms } from '../../core/plan/terms.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import { planFailback } from '../../core/plan/failback.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
-import type { PlanChoice } from '../../core/engine/ledger/ledger.ts';
+import type { PlanChoice } from '../../core/events/events.ts';
 import { movePlanned } from './moves.ts';
 import { type OriginMode, SECRET_HEADERS, STRAY_LOG } from './parts/nginx.ts';
 import { readPlan, readStatus } from './people.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isFenceConfirmed } from '../../core/engine/fence/observation.ts';
+import { isFenceConfirmed } from '../../core/events/fence.ts';
 import { checkDowntime, checkLoss, checkOneWriter, DOWNTIME_LABEL, measureDowntime, measureLoss_s } from './claims.ts';
 import { readText } from './parts/blocks.ts';
 import { publishConnections } from './parts/lag-metric.ts';

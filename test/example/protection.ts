@@ -6,7 +6,7 @@ import { WAFV2 } from '@aws-sdk/client-wafv2';
 import type { Config } from '../../core/base/config/schema.ts';
 import { PROTECTION_CHECK_IDS } from '../../core/base/readiness-ids.ts';
 import { hasPassed } from '../../core/checks/check.ts';
-import { getReadinessCheck } from '../../core/features/readiness/checks.ts';
+import { getReadinessCheck } from '../../core/readiness/checks.ts';
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../lambdas/checks/sdk-reader.ts';
 import { buildWebAcl } from '../../sandbox/world/seed-protection.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { formatCount } from '../../core/base/units.ts';
-import { FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
+import { FLAG_ENDPOINT_FUNCTION } from '../../core/flows/functions.ts';
 import type { Resource, Template, Templates } from './template.ts';
 
 /**

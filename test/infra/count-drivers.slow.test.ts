@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withDriver } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { VERSION } from '../../core/base/version.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { type Resource, synthesize, type Template } from './template.ts';
 

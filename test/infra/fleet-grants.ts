@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
 import { getFunctionGrants } from '../../infra/grants.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
 import { ARN_STAND_INS } from '../../infra/grants/muster-resources.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { type Asked, evaluate, like, list, type Statement } from '../../simulator/aws/policy-evaluator.ts';
 import { CONDITIONS, conditionsOf, named, PATTERNS, shapeOf } from './granted-widely.ts';
 

@@ -5,7 +5,7 @@ import { App, Aspects, type Stack } from 'aws-cdk-lib';
 import { CfnRole, Role } from 'aws-cdk-lib/aws-iam';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Config } from '../../core/base/config/schema.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { restrictLedgerWriters } from '../../infra/constructs/ledger-writers.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { addMusterStacks } from '../../infra/muster-app.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
-import { FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
+import { FLAG_ENDPOINT_FUNCTION } from '../../core/flows/functions.ts';
 import { createWorld, type World } from '../../sandbox/world/world.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 

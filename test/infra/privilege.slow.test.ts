@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { TABLE_STREAM_READERS } from '../../infra/grants.ts';
 import { listLowered } from '../../sandbox/world/modes.ts';
 import { type Asked, list, type Statement } from '../../simulator/aws/policy-evaluator.ts';

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { SUCCESSOR_TAG } from '../../core/data/newest-data.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { listScenariosByKind } from '../../sandbox/rehearsal/scenarios/by-kind.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';

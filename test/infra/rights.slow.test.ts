@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { DEPENDENT_ACTIONS } from '../../infra/grants/dependent-actions.ts';
 import { getFunctionGrants } from '../../infra/grants.ts';

@@ -1,5 +1,5 @@
 import { sendForm } from '../../client/connection.ts';
-import { TEST_PAGE_FORM } from '../../core/features/test-page/test-page.ts';
+import { TEST_PAGE_FORM } from '../../core/watch/test-page/test-page.ts';
 import { STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { TerminalUser } from '../../sandbox/world/terminal.ts';

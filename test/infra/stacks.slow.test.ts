@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { listInvokedFunctions } from '../../infra/constructs/machine.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
 import { createWorld } from '../../sandbox/world/world.ts';
@@ -26,7 +26,7 @@ beforeAll(async () => {
 const everywhere = (type: string): readonly Resource[] => all.flatMap((template) => template.ofType(type));
 const statements = (): readonly Statement[] => statementsOf(all);
 describe('functions', () => {
-  test('every function in core/operations/functions.ts is deployed with its timeout, memory and concurrency', () => {
+  test('every function in core/flows/functions.ts is deployed with its timeout, memory and concurrency', () => {
     const functions = muster.ofType('AWS::Lambda::Function').map(({ Properties }) => Properties);
     expect(functions.map((one) => one.FunctionName).sort()).toEqual(
       MAIN_FUNCTIONS.map(({ name }) => `muster-${name}`).sort(),
@@ -197,7 +197,7 @@ describe('the triggers of functions', () => {
     expect(machine?.Properties.DefinitionSubstitutions).toEqual({ Prefix: 'muster' });
   });
 
-  test('schedules and EventBridge rules match core/operations/functions.ts', () => {
+  test('schedules and EventBridge rules match core/flows/functions.ts', () => {
     const scheduled = MAIN_FUNCTIONS.flatMap(({ name, schedule }) =>
       schedule === undefined ? [] : [[name, schedule]],
     );

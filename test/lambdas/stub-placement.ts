@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import type { Observer } from '../../lambdas/engine/dependencies.ts';
+import type { Observer } from '../../lambdas/ledger/dependencies.ts';
 import { buildWorkloadPlacement, type WorkloadScene } from '../core/placed.ts';
 
 /** The observer that tests pass to Muster. It rejects until `stubPlacement` is called, and it never sleeps. */

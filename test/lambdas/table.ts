@@ -1,5 +1,5 @@
 import type { Stream } from '../../core/base/streams.ts';
-import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
+import type { LedgerRecord } from '../../core/events/events.ts';
 import { clientError, type FakeAwsAnswer } from './aws.ts';
 import type { MemoryLedger } from './memory-ledger.ts';
 

@@ -1,6 +1,6 @@
-import { canOfferAbort } from '../../core/engine/approvals/open-choices.ts';
-import { getApprovalRule } from '../../core/engine/approvals/rule.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import { canOfferAbort } from '../../core/approvals/open-choices.ts';
+import { getApprovalRule } from '../../core/approvals/rule.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { readOperation } from './ledger.ts';
 import { answerQuestion, findOpenRequest, isPaused, requestAbort } from './people.ts';
 import { passTime } from './play.ts';

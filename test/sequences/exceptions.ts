@@ -1,4 +1,4 @@
-import type { Operation } from '../../core/engine/operation.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { exceedsApproval, type Property } from './properties.ts';
 import type { World } from './world.ts';
 

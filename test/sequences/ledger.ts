@@ -1,7 +1,7 @@
 import { createStreamNames } from '../../core/base/streams.ts';
-import { type NewEvent, toEvents } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { foldUnlessUnchanged } from '../../lambdas/engine/fold-cache.ts';
+import { type NewEvent, toEvents } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { foldUnlessUnchanged } from '../../lambdas/ledger/fold-cache.ts';
 import { OPERATION_ID, STANDBY, START_TIME } from '../core/fixture.ts';
 import { createMemoryLedger, type MemoryLedger } from '../lambdas/memory-ledger.ts';
 import type { World } from './world.ts';

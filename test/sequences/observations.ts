@@ -5,7 +5,7 @@ import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
 import { toClusterObserved, toMembership } from '../../core/data/rds-replica/instance.ts';
 import { findAppliedUntil_ms, findReplicatedUntil_ms, toLossBoundingLag } from '../../core/data/rds-replica/lag.ts';
-import type { FenceObservation, FenceState } from '../../core/engine/fence/observation.ts';
+import type { FenceObservation, FenceState } from '../../core/events/fence.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import type { UsersObserved } from '../../core/plan/placement/users.ts';
 import type { OldRegionTaskState } from '../../lambdas/steps/promote-database/last-writes.ts';

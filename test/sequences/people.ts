@@ -1,6 +1,6 @@
-import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
-import type { VoteChoice } from '../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../core/engine/operation.ts';
+import type { ApprovalRound } from '../../core/operation/folds/rounds.ts';
+import type { VoteChoice } from '../../core/events/events.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { Plan } from '../../core/plan/plan.ts';
 import { castVote } from '../core/fixture.ts';
 import { readOperation, record } from './ledger.ts';

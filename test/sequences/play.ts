@@ -1,8 +1,8 @@
 import { known } from '../../core/base/observed.ts';
 import type { DatabaseMethod } from '../../core/data/database-plan.ts';
 import { findFenceGap } from '../../core/steps/fence/verdict.ts';
-import type { StepDependencies } from '../../lambdas/engine/runner/dependencies.ts';
-import { runStep } from '../../lambdas/engine/runner/run.ts';
+import type { StepDependencies } from '../../lambdas/runner/dependencies.ts';
+import { runStep } from '../../lambdas/runner/run.ts';
 import { isAwaitingLastWrites } from '../../lambdas/steps/promote-database/last-writes.ts';
 import { replanPromotion } from '../../lambdas/steps/promote-database/replan.ts';
 import { promoteDatabase } from '../../lambdas/steps/promote-database/step.ts';

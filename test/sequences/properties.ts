@@ -1,8 +1,8 @@
-import { isApprovedByMuster } from '../../core/engine/approvals/armed.ts';
-import { canOfferAbort } from '../../core/engine/approvals/open-choices.ts';
-import type { Operation } from '../../core/engine/operation.ts';
-import { PAGE_REPEAT_MINUTES } from '../../core/engine/page-repeat.ts';
-import { doesDeclineReplan } from '../../core/engine/runner/stopped-call.ts';
+import { isApprovedByMuster } from '../../core/operation/armed.ts';
+import { canOfferAbort } from '../../core/approvals/open-choices.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { PAGE_REPEAT_MINUTES } from '../../core/operation/page-repeat.ts';
+import { doesDeclineReplan } from '../../core/operation/stopped-call.ts';
 import { findDueMovePage } from '../../core/reconciler/waiting-move.ts';
 import { getNow_ms } from './ledger.ts';
 import { findOpenRequest, hasQuestion } from './people.ts';

@@ -1,5 +1,5 @@
-import { canOfferAbort } from '../../core/engine/approvals/open-choices.ts';
-import { doesDeclineReplan } from '../../core/engine/runner/stopped-call.ts';
+import { canOfferAbort } from '../../core/approvals/open-choices.ts';
+import { doesDeclineReplan } from '../../core/operation/stopped-call.ts';
 import { readOperation } from './ledger.ts';
 import { answerQuestion, findOpenRequest, hasQuestion, requestAbort } from './people.ts';
 import { passTime } from './play.ts';

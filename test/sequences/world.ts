@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Stream } from '../../core/base/streams.ts';
-import type { LedgerRecord } from '../../core/engine/ledger/ledger.ts';
+import type { LedgerRecord } from '../../core/events/events.ts';
 import type { HomeVerdict } from '../../core/plan/placement/home.ts';
 
 export const NEVER = Number.POSITIVE_INFINITY;

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { EventData, EventType } from '../../core/engine/ledger/ledger.ts';
+import type { EventData, EventType } from '../../core/events/events.ts';
 import { ANA, askForPromote, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { offers } from '../../sandbox/rehearsal/seen.ts';
 import type { World } from '../../sandbox/world/world.ts';

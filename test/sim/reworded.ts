@@ -1,4 +1,4 @@
-import type { NewEvent } from '../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../core/events/events.ts';
 
 /** What is compared as a whole or set again: configurations, the plan, and the values of resources. */
 const DATA = new Set(['terms', 'plan', 'shape', 'before', 'after', 'value']);

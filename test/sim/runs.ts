@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type LoadedDeployment, loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { OperationOutcome } from '../../core/engine/ledger/ledger.ts';
+import type { OperationOutcome } from '../../core/events/events.ts';
 import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';

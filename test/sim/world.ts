@@ -1,6 +1,6 @@
 import { loadArtifacts, loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import type { LedgerEvent } from '../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../core/events/events.ts';
 import type { Allowance } from '../../sandbox/rehearsal/invariants/rule.ts';
 import { watchInvariants } from '../../sandbox/rehearsal/invariants/watch.ts';
 import type { Script } from '../../sandbox/rehearsal/scenario.ts';

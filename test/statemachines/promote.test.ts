@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { step } from '../../core/operations/flow.ts';
-import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { OPERATION_DEFINITIONS } from '../../core/operations/registry.ts';
+import { step } from '../../core/flows/flow.ts';
+import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
+import { OPERATION_DEFINITIONS } from '../../core/flows/registry.ts';
 import { prewarm } from '../../core/steps/prewarm/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
 import { compileStateMachine } from '../../statemachines/compile.ts';
@@ -173,7 +173,7 @@ describe('the approval', () => {
     expect(leadsTo('read-approval', answer('again'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('ask'))).toBe('request-approval');
     expect(leadsTo('read-approval', answer('done'))).toBe('request-approval-branch-ended');
-    // The step behind the group reads the decision again (core/engine/runner/gate.ts).
+    // The step behind the group reads the decision again (core/approvals/gate.ts).
     expect(leadsTo('read-approval', answer('stop'))).toBe('request-approval-branch-ended');
   });
 });

@@ -1,6 +1,6 @@
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import { formatCount } from '../../../core/base/units.ts';
-import { EMPTY_MARKUP, html, type Markup } from '../../../core/features/report/markup.ts';
+import { EMPTY_MARKUP, html, type Markup } from '../../../core/report/markup.ts';
 import type { ApplicationAudit, Finding, Part } from '../result.ts';
 
 export const FINDING_WORDS: Readonly<Record<Finding['verdict'], string>> = {

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../core/base/group-by.ts';
 import { formatCount } from '../../../core/base/units.ts';
-import { renderDocument, renderTable } from '../../../core/features/report/document.ts';
-import { EMPTY_MARKUP, html, type Markup } from '../../../core/features/report/markup.ts';
+import { renderDocument, renderTable } from '../../../core/report/document.ts';
+import { EMPTY_MARKUP, html, type Markup } from '../../../core/report/markup.ts';
 import type { ApplicationAudit, Audit, Finding } from '../result.ts';
 import { formatDowntime, formatHeadline, formatLag, VERDICT_WORDS, WORST_FIRST } from '../text.ts';
 import { FINDING_WORDS, renderDiagram } from './diagram.ts';

@@ -1,4 +1,4 @@
-import { REPORT_CSS } from '../../../core/features/report/style.ts';
+import { REPORT_CSS } from '../../../core/report/style.ts';
 
 /** Extends the report's CSS. Each colored tag also has a text label, so that it is readable in black and white. */
 export const AUDIT_CSS = `${REPORT_CSS}

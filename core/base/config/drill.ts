@@ -45,7 +45,7 @@ const IsolateSchema = v.strictObject({
   for_minutes: v.optional(integerSchema(1, 30), 5),
 });
 
-/** What a drill checks in addition to the database (core/operations/drill.ts). */
+/** What a drill checks in addition to the database (core/flows/drill.ts). */
 export const DrillSchema = v.strictObject({
   /** A name in the application's hosted zone that only Muster uses. It points to the standby during a drill. */
   record: v.optional(HostnameSchema),

@@ -1,7 +1,7 @@
 import { type Adjustments, type FailedAdjustment, isKept } from '../../aws/changes.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
-import { formatAdjustment, formatFailedAdjustment, formatResource } from '../../engine/format/resources.ts';
-import type { EventData } from '../../engine/ledger/ledger.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatAdjustment, formatFailedAdjustment, formatResource } from '../../wording/resources.ts';
+import type { EventData } from '../../events/events.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
 
 export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => why.code === 'in-use';

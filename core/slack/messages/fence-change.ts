@@ -1,8 +1,8 @@
-import type { FenceState } from '../../engine/fence/observation.ts';
-import { formatActOfPlan } from '../../engine/format/acts.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
-import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
-import type { Operation } from '../../engine/operation.ts';
+import type { FenceState } from '../../events/fence.ts';
+import { formatActOfPlan } from '../../wording/acts.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import type { LedgerEvent } from '../../events/events.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { formatFenceWayOut, formatMoveBack, WORKER_WAY_OUT } from './way-out.ts';
 
 type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;

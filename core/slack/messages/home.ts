@@ -1,6 +1,6 @@
 import { isLagUndocumented } from '../../aws/topology.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
-import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../wording/text.ts';
 import type { JudgedUsers } from '../../plan/assessment/watch-findings.ts';
 import type { HomePart, HomePartObservation } from '../../plan/placement/home.ts';
 import type { PlanFacts } from '../../plan/plan.ts';

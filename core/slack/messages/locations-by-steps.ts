@@ -1,10 +1,10 @@
 import { isWriterMove } from '../../data/kinds.ts';
-import { listUnverifiedEntrances } from '../../engine/entrances.ts';
-import { formatAct } from '../../engine/format/acts.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
-import { formatUtcTime } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { listUnverifiedEntrances } from '../../operation/entrances.ts';
+import { formatAct } from '../../wording/acts.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatUtcTime } from '../../wording/text.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { isWriterBackInOldRegion } from '../../operation/writer-back.ts';
 import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 

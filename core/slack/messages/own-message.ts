@@ -1,5 +1,5 @@
-import { isGroupRound } from '../../engine/groups/groups.ts';
-import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { isGroupRound } from '../../operation/groups/groups.ts';
+import { getCurrentRound, type Operation } from '../../operation/operation.ts';
 import { listPausedSteps } from './state.ts';
 import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread-events.ts';
 

@@ -1,4 +1,4 @@
-import { isApprovedByMuster } from '../../engine/approvals/armed.ts';
+import { isApprovedByMuster } from '../../operation/armed.ts';
 import {
   formatBold,
   type Message,
@@ -6,9 +6,9 @@ import {
   SLACK_LIMITS,
   section,
   truncateMrkdwn,
-} from '../../engine/format/block-kit.ts';
-import { toMessage } from '../../engine/format/message.ts';
-import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+} from '../../wording/block-kit.ts';
+import { toMessage } from '../../wording/message.ts';
+import { getCurrentRound, type Operation } from '../../operation/operation.ts';
 
 export const formatPageFailure = (reason: string): string =>
   formatBold(`No one was paged: ${quoteText(reason, 300).replace(/\.$/, '')}. Phone the approvers.`);

@@ -1,9 +1,9 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import { isPausedBeforeMove, type StepState } from '../../engine/folds/steps.ts';
-import { type Block, context } from '../../engine/format/block-kit.ts';
-import { findPartnerWait } from '../../engine/groups/partner-wait.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { ASK_AFTER_STALL_S } from '../../engine/runner/stall.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { isPausedBeforeMove, type StepState } from '../../operation/folds/steps.ts';
+import { type Block, context } from '../../wording/block-kit.ts';
+import { findPartnerWait } from '../../operation/groups/partner-wait.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { ASK_AFTER_STALL_S } from '../../operation/stall.ts';
 import { findRelapse } from '../../steps/diagnosis/relapse.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { countScreenRows } from './rows.ts';

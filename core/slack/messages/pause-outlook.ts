@@ -1,11 +1,11 @@
 import { assertNever } from '../../base/refusals.ts';
-import type { StepState } from '../../engine/folds/steps.ts';
-import { formatSlackDateTime, formatSlackTime } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getPauseDeadline } from '../../engine/runner/gate.ts';
-import { getPauseOutlook, isMoving } from '../../engine/runner/resume.ts';
-import { isAbortOpen } from '../../engine/runner/stall.ts';
-import { getStepRules } from '../../engine/runner/steps.ts';
+import type { StepState } from '../../operation/folds/steps.ts';
+import { formatSlackDateTime, formatSlackTime } from '../../wording/text.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getPauseDeadline } from '../../approvals/gate.ts';
+import { getPauseOutlook, isMoving } from '../../runner/resume.ts';
+import { isAbortOpen } from '../../operation/stall.ts';
+import { getStepRules } from '../../base/step-rules.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 import { findRelapse } from '../../steps/diagnosis/relapse.ts';
 
@@ -54,7 +54,7 @@ export function formatPauseOutlook(operation: Operation, state: StepState, isSho
     case 'home-back':
       return formatCondition(`${plan.from} is lost again`);
     case 'approval-old':
-      // The gate never holds a move while home is lost (core/engine/folds/pauses.ts).
+      // The gate never holds a move while home is lost (core/operation/folds/pauses.ts).
       return pause.cause === 'gate' && isMoveFromHome(plan)
         ? formatCondition(`${plan.from} is lost`)
         : formatRefusal('the approval is too old');

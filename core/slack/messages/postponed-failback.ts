@@ -1,5 +1,5 @@
 import { isWriterMove } from '../../data/kinds.ts';
-import type { Operation } from '../../engine/operation.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { canFailbackWait } from '../../steps/diagnosis/waiting-failback.ts';
 
 /** Returns whether a non-urgent failback ended without its final approval, and so counts as postponed. */

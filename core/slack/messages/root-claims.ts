@@ -1,6 +1,6 @@
-import type { MessageClaims } from '../../engine/claims.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getTotalOutage_s } from '../../engine/report.ts';
+import type { MessageClaims } from '../../wording/claims.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getTotalOutage_s } from '../../events/report.ts';
 import { isMove } from '../../plan/plan.ts';
 import { findOpenApproval, type Phase } from './state.ts';
 import { describeUsers } from './users.ts';

@@ -1,5 +1,5 @@
 import type { Config } from '../../base/config/schema.ts';
-import type { Operation } from '../../engine/operation.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { getRunModeRules } from '../../plan/live-drill.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 import { listPageFailureLines } from './page-failure.ts';

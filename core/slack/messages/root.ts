@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { addChannelHint } from '../../base/slash-command.ts';
-import { withPendingPlan } from '../../engine/approvals/rounds.ts';
-import { withClaims } from '../../engine/claims.ts';
+import { withPendingPlan } from '../../approvals/rounds.ts';
+import { withClaims } from '../../wording/claims.ts';
 import {
   actions,
   type Block,
@@ -11,11 +11,11 @@ import {
   SLACK_LIMITS,
   section,
   unescapeMrkdwn,
-} from '../../engine/format/block-kit.ts';
-import { toMessage, toPlainSentences } from '../../engine/format/message.ts';
-import { quoteStepTitle } from '../../engine/format/text.ts';
-import { hasReport } from '../../engine/has-report.ts';
-import type { Operation } from '../../engine/operation.ts';
+} from '../../wording/block-kit.ts';
+import { toMessage, toPlainSentences } from '../../wording/message.ts';
+import { quoteStepTitle } from '../../wording/text.ts';
+import { hasReport } from '../../operation/has-report.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { listStepLinkTexts } from './console-links.ts';
 import { renderEndButtons, renderEndNotification, renderUnfoldedSection, summarizeEnd } from './end-summary.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';

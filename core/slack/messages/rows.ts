@@ -1,6 +1,6 @@
 import { withInstalledManual } from '../../base/manual-path.ts';
-import type { Block } from '../../engine/format/block-kit.ts';
-import { replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
+import type { Block } from '../../wording/block-kit.ts';
+import { replaceSlackDatesWithUtc } from '../../wording/text.ts';
 
 /** The characters of a row on a phone, and in Slack's desktop client at its usual width. */
 const CHARACTERS_PER_ROW = { phone: 48, desktop: 80 } as const;

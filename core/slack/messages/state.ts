@@ -1,25 +1,25 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { formatNamesById, type Identity, listIdentities } from '../../base/people.ts';
-import { isArmedRequest } from '../../engine/approvals/armed.ts';
+import { isArmedRequest } from '../../operation/armed.ts';
 import {
   createVotingContext,
   evaluateQuorum,
   listRemainingApprovers,
   type QuorumState,
-} from '../../engine/approvals/quorum.ts';
-import { getDeclineEffect } from '../../engine/approvals/rounds.ts';
-import { getApprovalRule } from '../../engine/approvals/rule.ts';
-import { getSoloApprovalAllowedAt } from '../../engine/approvals/solo-approval.ts';
-import { listEligibleApprovers } from '../../engine/approvals/voters.ts';
-import type { ApprovalRound } from '../../engine/folds/rounds.ts';
-import type { StepState } from '../../engine/folds/steps.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
-import { formatUtcTime } from '../../engine/format/text.ts';
-import { getCurrentRound, type MoveOperation, type Operation } from '../../engine/operation.ts';
-import { findCallStallEnd, findPendingAbort } from '../../engine/runner/stall.ts';
-import { getStepRules } from '../../engine/runner/steps.ts';
-import { getCurrentUserObservation } from '../../engine/users.ts';
+} from '../../approvals/quorum.ts';
+import { getDeclineEffect } from '../../approvals/rounds.ts';
+import { getApprovalRule } from '../../approvals/rule.ts';
+import { getSoloApprovalAllowedAt } from '../../approvals/solo-approval.ts';
+import { listEligibleApprovers } from '../../approvals/voters.ts';
+import type { ApprovalRound } from '../../operation/folds/rounds.ts';
+import type { StepState } from '../../operation/folds/steps.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatUtcTime } from '../../wording/text.ts';
+import { getCurrentRound, type MoveOperation, type Operation } from '../../operation/operation.ts';
+import { findCallStallEnd, findPendingAbort } from '../../operation/stall.ts';
+import { getStepRules } from '../../base/step-rules.ts';
+import { getCurrentUserObservation } from '../../operation/users.ts';
 import { formatTrafficLocation, formatWriterLocation } from './locations-by-steps.ts';
 
 interface ApprovalPhase {

@@ -1,13 +1,13 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import { quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
-import { findApprovedRound, type Operation } from '../../engine/operation.ts';
-import type { StepId } from '../../engine/runner/steps.ts';
+import { quoteFirstSentence, withFullStop } from '../../wording/text.ts';
+import { findApprovedRound, type Operation } from '../../operation/operation.ts';
+import type { StepId } from '../../base/step-rules.ts';
 import {
   doesDeclineReplan,
   findStopBehindOffer,
   findStoppedCall,
   type StoppedCall,
-} from '../../engine/runner/stopped-call.ts';
+} from '../../operation/stopped-call.ts';
 
 /** Says that Muster has stopped trying the approved call, and why. The sentence has no full stop. */
 export function formatStoppedCall(operation: Operation, { says }: StoppedCall): string {

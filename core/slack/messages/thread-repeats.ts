@@ -1,4 +1,4 @@
-import type { EventType, LedgerEvent } from '../../engine/ledger/ledger.ts';
+import type { EventType, LedgerEvent } from '../../events/events.ts';
 
 /**
  * Events that report a state. Only the previous line of the type counts as a duplicate, so a return to an earlier state

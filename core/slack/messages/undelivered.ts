@@ -6,8 +6,8 @@ import {
   SLACK_LIMITS,
   section,
   truncateMrkdwn,
-} from '../../engine/format/block-kit.ts';
-import { formatSlackDateTime } from '../../engine/format/text.ts';
+} from '../../wording/block-kit.ts';
+import { formatSlackDateTime } from '../../wording/text.ts';
 
 /** A command or click whose asynchronous Lambda invocation failed for good, as received by the on-failure destination. */
 export interface UndeliveredRequest {

@@ -1,7 +1,7 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import { formatSlackTime } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { listUserObservations } from '../../engine/users.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { formatSlackTime } from '../../wording/text.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { listUserObservations } from '../../operation/users.ts';
 import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 import { isWritingToOldDatabase } from '../../steps/verify/detached-database.ts';
 import { needsOwnMessage } from './own-message.ts';

@@ -6,7 +6,7 @@ import {
   plainText,
   SLACK_LIMITS,
   section,
-} from '../../engine/format/block-kit.ts';
+} from '../../wording/block-kit.ts';
 
 /** Renders a Slack dialog. Put only ids in `privateMetadata`, because a submission is validated against the ledger. */
 export const renderModalView = (

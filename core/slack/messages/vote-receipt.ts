@@ -1,4 +1,4 @@
-import type { VoteChoice } from '../../engine/ledger/ledger.ts';
+import type { VoteChoice } from '../../events/events.ts';
 
 export const VOTE_LABELS = {
   approve: 'approval',

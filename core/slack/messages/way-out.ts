@@ -1,6 +1,6 @@
-import { isFencing } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { isAbortOpen } from '../../engine/runner/stall.ts';
+import { isFencing } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { isAbortOpen } from '../../operation/stall.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 
 export const WORKER_WAY_OUT = 'If the worker must run there, first switch it off in the other region.';

@@ -5,8 +5,8 @@ import {
   describeReadOnlyStep,
   describeUnneededStep,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const checkBuckets: StepDefinition<'check-buckets', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

@@ -3,8 +3,8 @@ import {
   DRILL_CHECK_DEFAULTS,
   describeDatabaseTask,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const checkDatabase: StepDefinition<'check-database', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

@@ -1,4 +1,4 @@
-import type { Operation } from '../../engine/operation.ts';
+import type { Operation } from '../../operation/operation.ts';
 
 /** Returns whether a deleting call is recorded. Up to 0.12.0, the step could also take a snapshot. */
 export const hasDeletionBegun = ({ steps }: Operation): boolean =>

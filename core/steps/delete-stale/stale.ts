@@ -7,8 +7,8 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { isReplacedSince } from '../../data/newest-data.ts';
 import { type DatabaseDeletion, getRebuild, parseRdsResourceName } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
-import { formatDuration } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { formatDuration } from '../../wording/text.ts';
+import type { Operation } from '../../operation/operation.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { StaleSnapshotData } from '../snapshot-stale/definition.ts';
 

@@ -1,8 +1,8 @@
-import { hasReachedGoal } from '../../engine/goal-state.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
-import type { StepId } from '../../engine/runner/steps.ts';
-import { findFirstUserStoppingAct, listUserImpactTimes } from '../../engine/users.ts';
+import { hasReachedGoal } from '../../operation/goal-state.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
+import type { StepId } from '../../base/step-rules.ts';
+import { findFirstUserStoppingAct, listUserImpactTimes } from '../../operation/users.ts';
 import { verify } from '../verify/definition.ts';
 
 /** When a move passed each point, in Unix milliseconds. Infinity if it has not, so `at_ms < point_ms` means "before". */

@@ -1,6 +1,6 @@
-import type { StepState } from '../../engine/folds/steps.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getUserState, listUserObservations } from '../../engine/users.ts';
+import type { StepState } from '../../operation/folds/steps.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getUserState, listUserObservations } from '../../operation/users.ts';
 import { areUsersServed } from '../../plan/placement/user-state.ts';
 
 export interface Relapse {

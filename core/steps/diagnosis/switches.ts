@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { findDatabaseNameSwitch } from '../../drivers/switches.ts';
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import type { Operation } from '../../operation/operation.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 

@@ -1,6 +1,6 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { mayHaveMovedApplication } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { mayHaveMovedApplication } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { areUsersServed } from '../../plan/placement/user-state.ts';
 import { diagnoseLatestUsers } from './doubts.ts';
 

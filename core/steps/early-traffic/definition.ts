@@ -9,8 +9,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { formatTrafficNames, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';

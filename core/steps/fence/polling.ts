@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import type { FenceObservation } from '../../engine/fence/observation.ts';
-import { isFencing, isMoveUnderWay, isReplacingOldWriter } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
+import type { FenceObservation } from '../../events/fence.ts';
+import { isFencing, isMoveUnderWay, isReplacingOldWriter } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { isOpenForUsers, isTrafficStuck, mayUsersFallBack } from './stranded-users.ts';
 
 /**

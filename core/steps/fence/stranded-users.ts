@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import { hasTrafficPropagated } from '../../engine/fence/lift.ts';
-import { hasReachedGoal } from '../../engine/goal-state.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { hasTrafficPropagated } from '../../operation/fence/lift.ts';
+import { hasReachedGoal } from '../../operation/goal-state.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { isServedOnlyByWorkers } from '../../plan/capacity/capacity-calls.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isServing, listPossibleUserRegions, type Placement } from '../../plan/placement/placement.ts';

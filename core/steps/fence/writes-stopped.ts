@@ -1,7 +1,7 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import { type FenceState, isFenceConfirmed } from '../../engine/fence/observation.ts';
-import { isFencing } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { type FenceState, isFenceConfirmed } from '../../events/fence.ts';
+import { isFencing } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import { getFenceStepVerdict, isStopLeftToPeople } from './verdict.ts';
 

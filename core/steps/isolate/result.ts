@@ -1,6 +1,6 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { formatIsolationPlan, type IsolateData, isolate } from './definition.ts';
 
 export const findExperimentId = ({ notes }: Operation): string | undefined =>

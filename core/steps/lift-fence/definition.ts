@@ -4,8 +4,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 /** Returns the listeners to reopen in `to`. Empty for the standby, because Muster closes only home's listeners. */
 export const listListenersToOpen = (to: string, app: ApplicationConfig): readonly string[] =>

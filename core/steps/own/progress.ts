@@ -1,6 +1,6 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getStepRules, type StepId } from '../../engine/runner/steps.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepRules, type StepId } from '../../base/step-rules.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 
 /** Returns a reason to wait while `own-capacity` is not done. Steps that wait for `scale-out` also wait for it. */

@@ -5,8 +5,8 @@ import {
   type Permission,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import type { HomeResponse } from '../../plan/loss.ts';
 
 /** The permissions of a step that observes both regions and plans again. */

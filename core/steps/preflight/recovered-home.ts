@@ -1,8 +1,8 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import { findHomeRecovery, isRecoveryAccepted, wasPlannedInOutage } from '../../engine/home-recovery.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { secondsSince } from '../../engine/runner/waiting.ts';
-import { listUserObservations } from '../../engine/users.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { findHomeRecovery, isRecoveryAccepted, wasPlannedInOutage } from '../../operation/home-recovery.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { secondsSince } from '../../operation/waiting.ts';
+import { listUserObservations } from '../../operation/users.ts';
 import type { Evidence } from '../../plan/assessment/assess-move.ts';
 import { isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import { isTargetHealth } from '../../plan/health/closed.ts';

@@ -1,7 +1,7 @@
-import { findPartnerWait } from '../../engine/groups/partner-wait.ts';
-import { findStageAskedAt, findWaveStage } from '../../engine/groups/wave-stages.ts';
-import { getCurrentRound, type Operation } from '../../engine/operation.ts';
-import { secondsSince } from '../../engine/runner/waiting.ts';
+import { findPartnerWait } from '../../operation/groups/partner-wait.ts';
+import { findStageAskedAt, findWaveStage } from '../../operation/groups/wave-stages.ts';
+import { getCurrentRound, type Operation } from '../../operation/operation.ts';
+import { secondsSince } from '../../operation/waiting.ts';
 import { classifyUsers } from '../../plan/placement/user-state.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import { diagnoseLatestUsers } from '../diagnosis/doubts.ts';

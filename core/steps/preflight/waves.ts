@@ -1,8 +1,8 @@
-import { formatList } from '../../engine/format/block-kit.ts';
-import { shortenToSentences } from '../../engine/format/text.ts';
-import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../engine/groups/groups.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getLastDecisionTime, secondsSince } from '../../engine/runner/waiting.ts';
+import { formatList } from '../../wording/block-kit.ts';
+import { shortenToSentences } from '../../wording/text.ts';
+import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../operation/groups/groups.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getLastDecisionTime, secondsSince } from '../../operation/waiting.ts';
 import type { Placement } from '../../plan/placement/placement.ts';
 import { areUsersServed } from '../../plan/placement/user-state.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';

@@ -6,8 +6,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import {
   isOnlyServerless,
   isWorkerService,

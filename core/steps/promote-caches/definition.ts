@@ -4,8 +4,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 /** Runs after the writer has moved. Until then, the source region may need a cache that takes writes. */
 export const promoteCaches: StepDefinition<'promote-caches'> = {

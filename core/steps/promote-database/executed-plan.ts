@@ -1,7 +1,7 @@
 import type { MoveMethod } from '../../aws/acts.ts';
 import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { promoteDatabase } from './definition.ts';
 import { isForcedMove } from './forced.ts';
 

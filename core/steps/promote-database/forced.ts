@@ -1,4 +1,4 @@
-import type { Operation } from '../../engine/operation.ts';
+import type { Operation } from '../../operation/operation.ts';
 
 /** Returns when AWS last showed a failover in place of the planned switchover. Undefined if it never did. */
 export const findFailoverObservedAt = ({ notes }: Pick<Operation, 'notes'>): string | undefined =>

@@ -2,8 +2,8 @@ import {
   describeReadOnlyStep,
   INTERNAL_STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const report: StepDefinition<'report'> = {
   ...INTERNAL_STEP_DEFAULTS,

@@ -1,4 +1,4 @@
-import type { LedgerEvent } from '../../engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../events/events.ts';
 
 /** How many watch events to read. This covers more than 15 minutes, even if home is flapping. */
 export const WATCH_HISTORY_EVENT_COUNT = 30;

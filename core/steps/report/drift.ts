@@ -1,7 +1,7 @@
 import type { Capacity } from '../../aws/capacity.ts';
 import type { Change } from '../../aws/changes.ts';
 import { getResourceKey, type ResourceKind } from '../../base/resources.ts';
-import type { Report } from '../../engine/report.ts';
+import type { Report } from '../../events/report.ts';
 
 /** Resource kinds that infrastructure code does not manage, so they cannot drift. Custom steps' calls are excluded too. */
 const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot'];

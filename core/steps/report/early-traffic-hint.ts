@@ -3,9 +3,9 @@ import { hasZone } from '../../base/config/traffic-zone.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { hasSwitches } from '../../drivers/switches.ts';
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { formatDuration, getElapsed_s } from '../../wording/text.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { needsTrafficApiIn } from '../../traffic/kinds.ts';
 
 /** The shortest DNS wait that gets a hint. Saving less is not worth changing the application. */

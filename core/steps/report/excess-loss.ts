@@ -1,6 +1,6 @@
-import type { Operation } from '../../engine/operation.ts';
-import type { ExcessLoss } from '../../engine/report.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import type { Operation } from '../../operation/operation.ts';
+import type { ExcessLoss } from '../../events/report.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { areAllUsersDown } from '../../plan/placement/user-state.ts';
 import { getLatestFenceVerdict } from '../fence/verdict.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';

@@ -1,6 +1,6 @@
 import { listStandbyWriteWarnings } from '../../data/standby-writes.ts';
-import { hasReachedGoal } from '../../engine/goal-state.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { hasReachedGoal } from '../../operation/goal-state.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { isKeepingHome, withLaterUsers } from '../../plan/keep-home.ts';
 import type { ReportedLoss } from '../../plan/loss.ts';
 import { wasInterrupted } from '../switch-traffic/empty-standby.ts';

@@ -1,5 +1,5 @@
-import { getApprovedApp } from '../../engine/approvals/terms.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { listDoubledWorkers } from '../fence/verdict.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';

@@ -1,8 +1,8 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import { mayHaveMovedApplication } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
-import type { RescueSnapshot } from '../../engine/report.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import { mayHaveMovedApplication } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
+import type { RescueSnapshot } from '../../events/report.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { findHiddenFailoverReason, isForcedMove } from '../promote-database/forced.ts';

@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getCurrentUserObservation } from '../../engine/users.ts';
-import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getCurrentUserObservation } from '../../operation/users.ts';
+import { isWriterBackInOldRegion } from '../../operation/writer-back.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../early-traffic/early.ts';
 

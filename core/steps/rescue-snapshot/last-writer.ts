@@ -1,5 +1,5 @@
-import { isSuccessfulMove } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { isSuccessfulMove } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
 
 /**
  * Returns when the ledger last knew a region as the writer, or undefined if it never did. A rescue snapshot from before

@@ -6,8 +6,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { canRestartService, listComputeCalls } from '../../plan/capacity/capacity-calls.ts';
 
 /** Returns what people must restart themselves, or undefined if Muster can restart all these services. */

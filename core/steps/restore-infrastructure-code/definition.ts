@@ -5,8 +5,8 @@ import {
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { listChangingCodeVariables } from '../../plan/infrastructure-code.ts';
 
 export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-code'> = {

@@ -1,5 +1,5 @@
-import { hasReachedGoal } from '../../engine/goal-state.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { hasReachedGoal } from '../../operation/goal-state.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { getSubjectRegion } from '../../plan/plan.ts';
 
 /** Returns the report's rows on a take-out or a put-back. `goal` is the standby's state after a success. */

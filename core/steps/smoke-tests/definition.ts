@@ -3,8 +3,8 @@ import {
   DRILL_CHECK_DEFAULTS,
   describeReadOnlyStep,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const smokeTests: StepDefinition<'smoke-tests', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import type { Operation } from '../../engine/operation.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isStandbyEmpty } from '../../plan/placement/empty-standby.ts';
 import type { Placement } from '../../plan/placement/placement.ts';

@@ -1,5 +1,5 @@
-import type { Operation } from '../../engine/operation.ts';
-import { listUserObservations } from '../../engine/users.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { listUserObservations } from '../../operation/users.ts';
 import { isMove, isMoveFromHome } from '../../plan/plan.ts';
 import { findWriteRiskWhileRunning } from './users-stayed.ts';
 

@@ -1,4 +1,4 @@
-import type { Operation } from '../../engine/operation.ts';
+import type { Operation } from '../../operation/operation.ts';
 
 /** Returns whether the reconciler has confirmed the start of every worker that the move failed to start. */
 export const wereLateWorkersStarted = ({ notes }: Operation): boolean =>

@@ -1,5 +1,5 @@
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { switchWorkers, type WorkersData } from './definition.ts';
 import { wasLateWorkerStarted, wereLateWorkersStarted } from './started-later.ts';
 

@@ -6,8 +6,8 @@ import {
   describeReversibleStep,
   describeUnneededStep,
   type StepDefinition,
-} from '../../engine/runner/step-definition.ts';
-import { STEP_RULES } from '../../engine/runner/steps.ts';
+} from '../../runner/step-definition.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

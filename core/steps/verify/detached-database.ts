@@ -1,8 +1,8 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import { findIntentHolder } from '../../engine/intent.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
-import { listUserObservations } from '../../engine/users.ts';
+import { findIntentHolder } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
+import { listUserObservations } from '../../operation/users.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';

@@ -1,5 +1,5 @@
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { formatFailedPages } from '../../plan/health/pages.ts';
 import { verify } from './definition.ts';
 

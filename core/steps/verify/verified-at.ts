@@ -1,6 +1,6 @@
-import { findLastEntranceCheck } from '../../engine/entrances.ts';
-import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/runner/step-data.ts';
+import { findLastEntranceCheck } from '../../operation/entrances.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { verify } from './definition.ts';
 
 /**

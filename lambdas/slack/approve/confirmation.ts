@@ -1,10 +1,10 @@
 import { findKindTraits } from '../../../core/base/kinds.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
-import { createVotingContext } from '../../../core/engine/approvals/quorum.ts';
-import { evaluateVote } from '../../../core/engine/approvals/votes.ts';
-import { isApproval } from '../../../core/engine/folds/rounds.ts';
-import { escapeEntities, type ModalView } from '../../../core/engine/format/block-kit.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
+import { createVotingContext } from '../../../core/approvals/quorum.ts';
+import { evaluateVote } from '../../../core/approvals/votes.ts';
+import { isApproval } from '../../../core/operation/folds/rounds.ts';
+import { escapeEntities, type ModalView } from '../../../core/wording/block-kit.ts';
+import { getCurrentRound } from '../../../core/operation/operation.ts';
 import { needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import {
   type formatQuorumNote,
@@ -12,7 +12,7 @@ import {
   renderPauseDecisionModal,
 } from '../../../core/slack/messages/confirm.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
-import { loadOperation } from '../../engine/ledger.ts';
+import { loadOperation } from '../../ledger/ledger.ts';
 import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../context.ts';
 import type { ActionPayload } from '../slack-payloads.ts';
 

@@ -1,10 +1,10 @@
 import { findIdentity } from '../../../core/base/people.ts';
-import { getApprovalTarget, isAboutToAsk } from '../../../core/engine/approvals/same-request.ts';
-import type { ModalView } from '../../../core/engine/format/block-kit.ts';
-import { formatMessageUrl } from '../../../core/engine/format/link.ts';
-import { findWaveStage } from '../../../core/engine/groups/wave-stages.ts';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { getApprovalTarget, isAboutToAsk } from '../../../core/approvals/same-request.ts';
+import type { ModalView } from '../../../core/wording/block-kit.ts';
+import { formatMessageUrl } from '../../../core/wording/link.ts';
+import { findWaveStage } from '../../../core/operation/groups/wave-stages.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import {
   formatJoinNote,
   formatRequestState,
@@ -16,8 +16,8 @@ import { formatChannelUrl } from '../../../core/slack/messages/page.ts';
 import { listOwnPauseButtons } from '../../../core/slack/messages/root-buttons.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { sleep } from '../../base/wait-budget.ts';
-import { loadGroupOperations } from '../../engine/groups.ts';
-import { loadOperations } from '../../engine/ledger.ts';
+import { loadGroupOperations } from '../../ledger/group-operations.ts';
+import { loadOperations } from '../../ledger/ledger.ts';
 import type { CommandRequest } from '../commands/handler.ts';
 import { respondPrivately } from '../commands/respond.ts';
 import type { RequestContext } from '../context.ts';

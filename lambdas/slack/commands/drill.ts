@@ -1,9 +1,9 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { mayMove } from '../../../core/base/mode.ts';
 import { refuse } from '../../../core/base/refusals.ts';
-import { isSuccessfulMove } from '../../../core/engine/intent.ts';
+import { isSuccessfulMove } from '../../../core/operation/intent.ts';
 import { getRunModeRules } from '../../../core/plan/live-drill.ts';
-import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
+import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
 import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';

@@ -1,9 +1,9 @@
 import { servesBoth } from '../../../core/base/config/serves.ts';
 import { mayMove } from '../../../core/base/mode.ts';
-import { findIntentHolder, isSuccessfulMove } from '../../../core/engine/intent.ts';
+import { findIntentHolder, isSuccessfulMove } from '../../../core/operation/intent.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { refuseServesHome } from '../../../core/plan/rotation.ts';
-import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
+import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
 import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';

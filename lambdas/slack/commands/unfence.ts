@@ -1,9 +1,9 @@
 import { mayMove } from '../../../core/base/mode.ts';
 import { refuse } from '../../../core/base/refusals.ts';
-import { findFenceHolder, findIntentHolder } from '../../../core/engine/intent.ts';
+import { findFenceHolder, findIntentHolder } from '../../../core/operation/intent.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
-import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
-import { findLockHolder } from '../../operations/operation-lock.ts';
+import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
+import { findLockHolder } from '../../flows/operation-lock.ts';
 import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
 import { showPlan } from './show-plan.ts';

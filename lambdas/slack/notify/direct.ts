@@ -1,12 +1,12 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { listEligibleApprovers } from '../../../core/engine/approvals/voters.ts';
-import type { Message } from '../../../core/engine/format/block-kit.ts';
-import type { EventData, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
-import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
+import { listEligibleApprovers } from '../../../core/approvals/voters.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
+import type { EventData, LedgerRecord } from '../../../core/events/events.ts';
+import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
 import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { listPausedSteps, listPendingApprovers } from '../../../core/slack/messages/state.ts';
 import { logError } from '../../base/log.ts';
-import { type Ledger, loadOperation } from '../../engine/ledger.ts';
+import { type Ledger, loadOperation } from '../../ledger/ledger.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import { dropGuests } from '../guests.ts';
 import type { MessageRef, Slack, SlackResult } from '../slack.ts';

@@ -1,6 +1,6 @@
 import { isMove, isMoveFromHome } from '../../../core/plan/plan.ts';
-import { type Ledger, tryLoadOperations } from '../../engine/ledger.ts';
-import { readNewestOperationId } from '../../engine/recent-operations.ts';
+import { type Ledger, tryLoadOperations } from '../../ledger/ledger.ts';
+import { readNewestOperationId } from '../../ledger/recent-operations.ts';
 
 /** Returns whether the application's newest operation is an open or successful failback. False if it is unreadable. */
 export async function isFailbackOpenOrDone(ledger: Ledger, application: string): Promise<boolean> {

@@ -1,10 +1,10 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import type { Block, Message } from '../../../core/engine/format/block-kit.ts';
-import type { GroupRequest } from '../../../core/engine/groups/group-request.ts';
-import type { EventData, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Block, Message } from '../../../core/wording/block-kit.ts';
+import type { GroupRequest } from '../../../core/events/group-request.ts';
+import type { EventData, LedgerRecord } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
-import type { Ledger } from '../../engine/ledger.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
 import type { MessageRef, Slack } from '../slack.ts';
 
 /** The state of an operation that this execution environment last published to Slack. */

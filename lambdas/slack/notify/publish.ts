@@ -1,10 +1,10 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import type { Message } from '../../../core/engine/format/block-kit.ts';
-import { formatMessageUrl } from '../../../core/engine/format/link.ts';
-import { hasReport } from '../../../core/engine/has-report.ts';
-import { type LedgerRecord, toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
-import { getOperationConfig } from '../../../core/engine/self-test.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
+import { formatMessageUrl } from '../../../core/wording/link.ts';
+import { hasReport } from '../../../core/operation/has-report.ts';
+import { type LedgerRecord, toEvents } from '../../../core/events/events.ts';
+import { foldOperation, type Operation } from '../../../core/operation/operation.ts';
+import { getOperationConfig } from '../../../core/operation/self-test.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { renderNotificationReply, renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { withFootnote } from '../../../core/slack/messages/root-footer.ts';

@@ -1,4 +1,4 @@
-import { type Message, toFallbackMessage } from '../../../core/engine/format/block-kit.ts';
+import { type Message, toFallbackMessage } from '../../../core/wording/block-kit.ts';
 import { logError } from '../../base/log.ts';
 import type { SlackResult } from '../slack.ts';
 

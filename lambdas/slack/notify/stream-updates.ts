@@ -1,6 +1,6 @@
 import type { DynamoDBStreamEvent } from 'aws-lambda';
 import { parseStream } from '../../../core/base/streams.ts';
-import type { LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../../core/events/events.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 
 /** The reconciler's request to update these operations' messages, after the stream's retries were exhausted. */

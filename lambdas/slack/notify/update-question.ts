@@ -1,4 +1,4 @@
-import type { LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
+import type { LedgerRecord } from '../../../core/events/events.ts';
 import { renderPauseReply } from '../../../core/slack/messages/pause-reply.ts';
 import { renderRoundReply } from '../../../core/slack/messages/question.ts';
 import { logError } from '../../base/log.ts';

@@ -1,6 +1,6 @@
-import type { Message } from '../../../core/engine/format/block-kit.ts';
-import { type LedgerRecord, toEvents } from '../../../core/engine/ledger/ledger.ts';
-import type { OperationHistory } from '../../../core/engine/ledger/stored.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
+import { type LedgerRecord, toEvents } from '../../../core/events/events.ts';
+import type { OperationHistory } from '../../../core/ledger/stored.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import type { Phase } from '../../../core/slack/messages/state.ts';
 import {

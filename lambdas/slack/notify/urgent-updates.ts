@@ -1,11 +1,11 @@
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { foldOperation } from '../../../core/engine/operation.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import { foldOperation } from '../../../core/operation/operation.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { findUrgentEvent } from '../../../core/slack/messages/thread.ts';
 import { logError } from '../../base/log.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
-import { readNewestOperationId } from '../../engine/recent-operations.ts';
+import { readNewestOperationId } from '../../ledger/recent-operations.ts';
 import type { PublishDependencies } from './publish-context.ts';
 import type { OperationUpdate } from './stream-updates.ts';
 

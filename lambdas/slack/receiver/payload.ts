@@ -1,5 +1,5 @@
 import { asObject, type JsonObject } from '../../../core/base/json.ts';
-import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
+import { SELF_TEST_USER } from '../../../core/operation/self-test.ts';
 import { isJsonBody } from '../../../core/slack/events.ts';
 import { CONFIRM_MODAL } from '../../../core/slack/inbound.ts';
 import { matchesConfiguredApp, parseRequestOrigin } from '../../../core/slack/slack-origin.ts';

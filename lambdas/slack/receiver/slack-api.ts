@@ -1,4 +1,4 @@
-import type { ModalView } from '../../../core/engine/format/block-kit.ts';
+import type { ModalView } from '../../../core/wording/block-kit.ts';
 import { logError } from '../../base/log.ts';
 import { CallFailure, callHttp } from './calls.ts';
 import { LOADING_TEXT } from './texts.ts';

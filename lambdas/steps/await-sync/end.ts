@@ -1,9 +1,9 @@
 import { isRebuildOnly } from '../../../core/data/rebuild.ts';
-import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
-import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
+import type { StepDependencies } from '../../runner/dependencies.ts';
+import { tryPassNoReturn } from '../../runner/no-return.ts';
+import { endOperation, requireOperation, STOP_RESULT } from '../../runner/step-events.ts';
 
 /** Wraps `await-sync` so that it ends a reprotect, whose last step it is, once the new database replicates. */
 export const withEndOfRebuild =

@@ -4,14 +4,14 @@ import { formatCount } from '../../../core/base/units.ts';
 import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
 import { isRebuildOnly, isStandbyRebuild } from '../../../core/data/rebuild.ts';
-import { formatDuration } from '../../../core/engine/format/text.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
+import { formatDuration } from '../../../core/wording/text.ts';
+import type { Note } from '../../../core/events/notes.ts';
 import { getReplicationLag } from '../../../core/plan/loss.ts';
 import { awaitSync as definition } from '../../../core/steps/await-sync/definition.ts';
 import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepContext } from '../../runner/step.ts';
 import { findLostFollowerReason } from '../follower-check.ts';
 import { decideStoreSync, observeStoreSync, type StoreSyncObservation } from './stores.ts';
 

@@ -7,7 +7,7 @@ import { checkDatabase as definition } from '../../../core/steps/check-database/
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { Step } from '../../engine/runner/step.ts';
+import type { Step } from '../../runner/step.ts';
 
 /** A long timeout that allows retries if CloudWatch throttles. No users are waiting during a drill. */
 const LAG_TIMEOUT_MS = 10_000;

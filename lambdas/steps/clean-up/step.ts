@@ -1,15 +1,15 @@
 import { formatNamesById } from '../../../core/base/people.ts';
-import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
-import type { EventData } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
-import { planRollback } from '../../../core/engine/undo.ts';
-import { findWithheldRollback } from '../../../core/engine/withheld.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
+import type { EventData } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
+import { planRollback } from '../../../core/operation/undo.ts';
+import { findWithheldRollback } from '../../../core/operation/withheld.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
-import { readNewestOperationId } from '../../engine/recent-operations.ts';
-import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { DONE_RESULT, endOperation, requireOperation } from '../../engine/runner/step-events.ts';
+import { readNewestOperationId } from '../../ledger/recent-operations.ts';
+import type { StepDependencies } from '../../runner/dependencies.ts';
+import { tryPassNoReturn } from '../../runner/no-return.ts';
+import { DONE_RESULT, endOperation, requireOperation } from '../../runner/step-events.ts';
 import { rollBackDrill } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
 

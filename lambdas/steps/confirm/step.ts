@@ -1,9 +1,9 @@
-import type { EventData } from '../../../core/engine/ledger/ledger.ts';
-import { hasQuorum } from '../../../core/engine/runner/gate.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
-import { SELF_TEST_TIMEOUT_S } from '../../../core/engine/self-test.ts';
-import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { endOperation, requireOperation } from '../../engine/runner/step-events.ts';
+import type { EventData } from '../../../core/events/events.ts';
+import { hasQuorum } from '../../../core/approvals/gate.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
+import { SELF_TEST_TIMEOUT_S } from '../../../core/operation/self-test.ts';
+import type { StepDependencies } from '../../runner/dependencies.ts';
+import { endOperation, requireOperation } from '../../runner/step-events.ts';
 
 const POLL_INTERVAL_S = 5;
 

@@ -1,6 +1,6 @@
 import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { getStepData } from '../../../core/engine/runner/step-data.ts';
+import { getStepData } from '../../../core/runner/step-data.ts';
 import {
   earlyTraffic as definition,
   type EarlyTrafficData,
@@ -18,7 +18,7 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import type { SwitchChange } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';

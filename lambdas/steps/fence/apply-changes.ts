@@ -1,10 +1,10 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
-import type { FenceChange, FenceScope } from '../../../core/engine/fence/decide.ts';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
-import { listFenceActsInForce } from '../../../core/engine/undo.ts';
+import type { FenceChange, FenceScope } from '../../../core/operation/fence/decide.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import { foldOperation, type Operation } from '../../../core/operation/operation.ts';
+import { listFenceActsInForce } from '../../../core/operation/undo.ts';
 import { tryCall } from '../../base/errors.ts';
-import type { Dependencies } from '../../engine/dependencies.ts';
+import type { Dependencies } from '../../ledger/dependencies.ts';
 import { applyFenceAction } from './fence-home.ts';
 
 /** Time limit for each check and each change in the fenced region. */

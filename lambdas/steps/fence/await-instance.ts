@@ -1,6 +1,6 @@
-import { findInstanceReadyTime, isAwaitingInstance } from '../../../core/engine/awaited-instance.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
-import type { Step, StepContext } from '../../engine/runner/step.ts';
+import { findInstanceReadyTime, isAwaitingInstance } from '../../../core/operation/awaited-instance.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
+import type { Step, StepContext } from '../../runner/step.ts';
 
 /** Effectively unlimited, because `promote-database` has its own limit for the instance and then asks people. */
 const MAX_INSTANCE_WAIT_S = 24 * 3600;

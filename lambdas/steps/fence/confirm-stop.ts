@@ -1,6 +1,6 @@
 import { stopsBothRegions } from '../../../core/plan/switches.ts';
 import { wasStopRequested } from '../../../core/steps/fence/verdict.ts';
-import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepContext } from '../../runner/step.ts';
 
 /**
  * Asks a person to stop the writes that Muster cannot stop. Their confirmation ends the step. The question is first

@@ -1,10 +1,10 @@
 import { isWriterMove } from '../../../core/data/kinds.ts';
-import { findRenewalBeforeMove } from '../../../core/engine/approvals/renewal.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findRenewalBeforeMove } from '../../../core/approvals/renewal.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { isStarting } from '../../../core/steps/partner-meeting.ts';
-import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepContext } from '../../runner/step.ts';
 
 /** Returns why a step may not begin its stop. Partners that are starting have just checked, and must stay together. */
 export const findRenewalBeforeStop = (operation: Operation, now_ms: number): string | undefined =>

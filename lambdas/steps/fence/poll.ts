@@ -1,15 +1,15 @@
-import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
-import { ALL_FENCE_PARTS, decideFence, type FenceScope } from '../../../core/engine/fence/decide.ts';
-import { mayRequestsStillRun } from '../../../core/engine/fence/last-requests.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepInput } from '../../../core/engine/runner/protocol.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
+import { ALL_FENCE_PARTS, decideFence, type FenceScope } from '../../../core/operation/fence/decide.ts';
+import { mayRequestsStillRun } from '../../../core/operation/fence/last-requests.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import type { StepInput } from '../../../core/runner/protocol.ts';
 import { hasUnansweredPart, mayPollFence } from '../../../core/steps/fence/polling.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';
 import { createBestEffortRetry } from '../../base/clients.ts';
 import type { Environment } from '../../base/environment.ts';
 import { tryCall } from '../../base/errors.ts';
-import { loadOperation } from '../../engine/ledger.ts';
-import type { PollDependencies } from '../../engine/runner/dependencies.ts';
+import { loadOperation } from '../../ledger/ledger.ts';
+import type { PollDependencies } from '../../runner/dependencies.ts';
 import { FENCE_CALL_TIMEOUT_MS, recordFenceChanges, tryFenceChanges } from './apply-changes.ts';
 import { observeFence } from './fence-home.ts';
 

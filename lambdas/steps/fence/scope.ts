@@ -1,8 +1,8 @@
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
-import { ALL_FENCE_PARTS, FENCE_STEP_PARTS, type FenceScope } from '../../../core/engine/fence/decide.ts';
-import { mayRequestsStillRun } from '../../../core/engine/fence/last-requests.ts';
+import { ALL_FENCE_PARTS, FENCE_STEP_PARTS, type FenceScope } from '../../../core/operation/fence/decide.ts';
+import { mayRequestsStillRun } from '../../../core/operation/fence/last-requests.ts';
 import { shouldFenceSpareUsers } from '../../../core/steps/fence/stranded-users.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 /** Returns what the step `fence` stops in this operation. */
 export const getFenceScope = ({

@@ -2,12 +2,12 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import { findPlannedPromotionObstacle } from '../../../core/data/target-obstacle.ts';
-import { isRescueMove } from '../../../core/engine/entrances.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { isRescueMove } from '../../../core/operation/entrances.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { isBeforeGate } from '../../../core/steps/diagnosis/gate.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import type { MoveBlocker } from '../blockers.ts';
 
 const CALL_TIMEOUT_MS = 3_000;

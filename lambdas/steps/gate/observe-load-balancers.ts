@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import type { Placement, RegionPlacement } from '../../../core/plan/placement/placement.ts';
 import { isTargetComplete } from '../../../core/steps/preflight/gate-assessment.ts';

@@ -1,16 +1,16 @@
 import { omitRateLimited } from '../../../core/aws/answer-meaning.ts';
-import { getApprovedApp } from '../../../core/engine/approvals/terms.ts';
-import { listEarlierWaveApplications } from '../../../core/engine/groups/groups.ts';
-import { findSeparation, hasMoveBegun } from '../../../core/engine/groups/partner-wait.ts';
-import { findApprovedRound, type Operation } from '../../../core/engine/operation.ts';
-import { findLastKnownUsers } from '../../../core/engine/users.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
+import { listEarlierWaveApplications } from '../../../core/operation/groups/groups.ts';
+import { findSeparation, hasMoveBegun } from '../../../core/operation/groups/partner-wait.ts';
+import { findApprovedRound, type Operation } from '../../../core/operation/operation.ts';
+import { findLastKnownUsers } from '../../../core/operation/users.ts';
 import { COUNTED_CHECKS, getChecks } from '../../../core/plan/health/checks.ts';
 import { areUsersDown } from '../../../core/plan/placement/user-state.ts';
 import { canChecksShowRecovery } from '../../../core/steps/preflight/recovered-home.ts';
-import { loadGroupOperations } from '../../engine/groups.ts';
-import { listPagesFailingAtHome } from '../../engine/pages.ts';
-import { loadPartners } from '../../engine/partners.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import { loadGroupOperations } from '../../ledger/group-operations.ts';
+import { listPagesFailingAtHome } from '../pages.ts';
+import { loadPartners } from '../partners.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { sampleHealth } from '../../plan/health-requests.ts';
 import { doesEntranceFailAtHome } from './entrances.ts';
 

@@ -1,6 +1,6 @@
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
+import type { Note } from '../../../core/events/notes.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
 import {
   arePagesCold,
   findGateClosedAt,
@@ -10,7 +10,7 @@ import {
 } from '../../../core/steps/diagnosis/gate.ts';
 import { isTargetComplete, shouldAwaitCapacity, toNoticedMove } from '../../../core/steps/preflight/gate-assessment.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';
-import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepContext } from '../../runner/step.ts';
 import { decideAtGate, type MoveBlocker, mergeBlockers, PREFLIGHT_VALID_S } from '../blockers.ts';
 import { observeDatabaseBlocker } from './database.ts';
 import { findObjection, type GateScope } from './objection.ts';

@@ -13,7 +13,7 @@ import { createClientConfig, type RetryPolicy } from '../../base/clients.ts';
 import { createCachedReader } from '../../checks/cached-reader.ts';
 import { describeMeans, MEANS_CALLS } from '../../checks/means.ts';
 import { createSender } from '../../checks/sender.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 const RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, isBestEffort: true };
 /** The deadline for starting calls. It lets the last call finish within the minute that one observation may take. */

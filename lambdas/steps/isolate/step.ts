@@ -1,8 +1,8 @@
 import type { Experiment } from '@aws-sdk/client-fis';
 import type { Result } from '../../../core/base/result.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
-import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { Note } from '../../../core/events/notes.ts';
+import { isWriterBackInOldRegion } from '../../../core/operation/writer-back.ts';
 import { formatClosedName } from '../../../core/plan/health/closed.ts';
 import { getAvailabilityWording } from '../../../core/plan/untried-writes.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';
@@ -13,7 +13,7 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { type AwsCallFailure, tryCall } from '../../base/errors.ts';
 import { sleep, tryCallWithin } from '../../base/wait-budget.ts';
-import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepContext } from '../../runner/step.ts';
 import { checkHealthOnce, sendTestWrite } from '../verify/requests.ts';
 
 /** How long the step waits to start the experiment. The alarms need a few minutes of data after a move. */

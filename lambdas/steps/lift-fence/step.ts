@@ -1,11 +1,11 @@
 import type { ListenerBlockState } from '../../../core/aws/block-rules.ts';
-import { type CallResult, LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/engine/fence/observation.ts';
+import { type CallResult, LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/events/fence.ts';
 import { liftFence as definition, listListenersToOpen } from '../../../core/steps/lift-fence/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
-import type { Decision, Step, StepChange } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepChange } from '../../runner/step.ts';
 
 /** Reopens the target region's listeners to users, by deleting Muster's own 503 rule and no other. */
 export const liftFence: Step<readonly CallResult<ListenerBlockState>[], string> = {

@@ -1,6 +1,6 @@
 import { hasDatabase } from '../../../core/data/kinds.ts';
-import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
-import { withLastWriteWarning } from '../../../core/engine/users.ts';
+import { isApprovedByMuster } from '../../../core/operation/armed.ts';
+import { withLastWriteWarning } from '../../../core/operation/users.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';
 import {
   carryOverFindings,
@@ -13,7 +13,7 @@ import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { summarizeUsers } from '../../../core/plan/placement/users.ts';
 import { isHomeUnstoppable } from '../../../core/plan/planned-loss.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { isLaterWaveDown } from '../gate/other-users.ts';
@@ -37,7 +37,7 @@ export async function findHomeChange(
   const { facts, home, plan, rounds } = operation;
   const mayAskAboutRecovery = isRecoveryNews(rounds);
   const reliesOnFence = canLoseData(plan) && plan.maxLoss_s !== null && facts.unfenced_s === undefined;
-  // Muster's own approval has a stricter check of home (lambdas/engine/runner/armed-approval.ts).
+  // Muster's own approval has a stricter check of home (lambdas/runner/armed-approval.ts).
   if (isApprovedByMuster(operation) || !(mayAskAboutRecovery || reliesOnFence)) return undefined;
   const isSilenceLikely = facts.verdict === 'lost' && home.answeredAt === undefined;
   const { parts, verdict } = await sampleHome(app, isSilenceLikely ? INTERACTIVE_LIMITS : PLAN_LIMITS);

@@ -3,8 +3,8 @@ import { hasDatabase } from '../../../core/data/kinds.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { findUncopiedLoss } from '../../../core/plan/uncopied-database.ts';
 import { tryCall } from '../../base/errors.ts';
-import { getLatestReadiness, readReadinessHistory } from '../../engine/readiness-history.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import { getLatestReadiness, readReadinessHistory } from '../../evidence/readiness-history.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 /** Returns the plan's evidence, with what readiness now says of home's database. A failed read changes nothing. */
 export async function refreshEvidence({ app, ledger, operation }: StepContext): Promise<PlanFacts['earlier']> {

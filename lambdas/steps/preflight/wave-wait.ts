@@ -1,10 +1,10 @@
-import { formatList } from '../../../core/engine/format/block-kit.ts';
-import { needsOwnFailback } from '../../../core/engine/groups/wave-stages.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
+import { formatList } from '../../../core/wording/block-kit.ts';
+import { needsOwnFailback } from '../../../core/operation/groups/wave-stages.ts';
+import type { Note } from '../../../core/events/notes.ts';
 import type { PreflightData } from '../../../core/steps/preflight/definition.ts';
 import { isWaitingForWave, listAwaitedMembers, mayWaitForWave } from '../../../core/steps/preflight/wave-wait.ts';
-import { loadGroupOperations } from '../../engine/groups.ts';
-import type { Step } from '../../engine/runner/step.ts';
+import { loadGroupOperations } from '../../ledger/group-operations.ts';
+import type { Step } from '../../runner/step.ts';
 
 const POLL_INTERVAL_S = 3;
 

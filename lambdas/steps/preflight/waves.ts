@@ -1,11 +1,11 @@
-import { hasTargetServedUsers, listEarlierWaveApplications } from '../../../core/engine/groups/groups.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import { hasTargetServedUsers, listEarlierWaveApplications } from '../../../core/operation/groups/groups.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import type { StepResult } from '../../../core/runner/protocol.ts';
 import { decideWave, listUnverifiedApplications } from '../../../core/steps/preflight/waves.ts';
-import { loadNewestOperations } from '../../engine/groups.ts';
-import { loadOperations } from '../../engine/ledger.ts';
-import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { appendUnlessEnded, pauseStep, repeatIn } from '../../engine/runner/step-events.ts';
+import { loadNewestOperations } from '../../ledger/group-operations.ts';
+import { loadOperations } from '../../ledger/ledger.ts';
+import type { StepDependencies } from '../../runner/dependencies.ts';
+import { appendUnlessEnded, pauseStep, repeatIn } from '../../runner/step-events.ts';
 import { isServingFromStandby } from './observe-wave.ts';
 
 const POLL_INTERVAL_S = 3;

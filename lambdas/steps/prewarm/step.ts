@@ -2,9 +2,9 @@ import { planCapacityRaise, withMinimumAtDesired } from '../../../core/aws/capac
 import type { ClusterObserved, ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
-import { isArmedRequest } from '../../../core/engine/approvals/armed.ts';
-import { canRequestCount } from '../../../core/engine/approvals/voters.ts';
-import type { StepId } from '../../../core/engine/runner/steps.ts';
+import { isArmedRequest } from '../../../core/operation/armed.ts';
+import { canRequestCount } from '../../../core/approvals/voters.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { isOnlyServerless, isServerless, isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -12,8 +12,8 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 import { hasOnlyBoundsFailed } from '../../compute/client.ts';
-import { PARTLY_ACCEPTED, type PreviousObservation, type Step, type StepContext } from '../../engine/runner/step.ts';
-import { recordStepNote } from '../../engine/runner/step-events.ts';
+import { PARTLY_ACCEPTED, type PreviousObservation, type Step, type StepContext } from '../../runner/step.ts';
+import { recordStepNote } from '../../runner/step-events.ts';
 import { type CreateInstanceAction, createInstance, createInstanceChange, getInstanceClient } from '../add-instance.ts';
 import { type CapacityAction, createCapacityChange, findBoundsAnswer } from '../capacity-change.ts';
 

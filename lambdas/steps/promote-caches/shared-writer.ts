@@ -1,11 +1,11 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { isAwaitingWave } from '../../../core/engine/groups/groups.ts';
-import { findIntentHolder } from '../../../core/engine/intent.ts';
-import { findApprovedRound, type Operation } from '../../../core/engine/operation.ts';
+import { isAwaitingWave } from '../../../core/operation/groups/groups.ts';
+import { findIntentHolder } from '../../../core/operation/intent.ts';
+import { findApprovedRound, type Operation } from '../../../core/operation/operation.ts';
 import { listResourceNeighbours } from '../../../core/plan/neighbours.ts';
 import { isMove } from '../../../core/plan/plan.ts';
-import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 /**
  * Returns another application that still writes to this Global Datastore in the old region. Undefined if there is none,

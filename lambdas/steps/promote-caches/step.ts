@@ -7,7 +7,7 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import { findOtherAppWritingToCache } from './shared-writer.ts';
 
 export interface CacheObservation {

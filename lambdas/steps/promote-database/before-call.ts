@@ -1,6 +1,6 @@
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
-import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepContext } from '../../runner/step.ts';
 import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
 import { getAge_s } from './stuck.ts';
 

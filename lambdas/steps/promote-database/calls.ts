@@ -2,11 +2,11 @@ import type { MoveMethod } from '../../../core/aws/acts.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabaseMethod, DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { RecordedAct } from '../../../core/engine/runner/recorded-acts.ts';
-import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/engine/runner/waiting.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { RecordedAct } from '../../../core/operation/folds/recorded-acts.ts';
+import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/operation/waiting.ts';
 import { findFailoverObservedAt } from '../../../core/steps/promote-database/forced.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { getAge_s } from './stuck.ts';
 
 type StepStateContext = Pick<StepContext, 'state'>;

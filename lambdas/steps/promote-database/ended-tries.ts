@@ -1,10 +1,10 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { isAvailableWithoutMove } from '../../../core/data/database-state.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
-import { hasWriterMoveBegun, isAbortOpen, isAskingAboutStall } from '../../../core/engine/runner/stall.ts';
-import { findStoppedCall } from '../../../core/engine/runner/stopped-call.ts';
-import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/engine/runner/waiting.ts';
+import { getCurrentRound } from '../../../core/operation/operation.ts';
+import { hasWriterMoveBegun, isAbortOpen, isAskingAboutStall } from '../../../core/operation/stall.ts';
+import { findStoppedCall } from '../../../core/operation/stopped-call.ts';
+import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/operation/waiting.ts';
 import { type Context, createCallDecision, type PromotionDecision } from './call-decision.ts';
 import { findNewestCall } from './calls.ts';
 import { escalateIfCallFails } from './failing-call.ts';

@@ -1,8 +1,8 @@
-import { decideFence, type FenceAction } from '../../../core/engine/fence/decide.ts';
-import { type FenceObservation, type FenceState, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
-import { getLastDecisionTime } from '../../../core/engine/runner/waiting.ts';
+import { decideFence, type FenceAction } from '../../../core/operation/fence/decide.ts';
+import { type FenceObservation, type FenceState, isFenceConfirmed } from '../../../core/events/fence.ts';
+import { getLastDecisionTime } from '../../../core/operation/waiting.ts';
 import { findFenceGap } from '../../../core/steps/fence/verdict.ts';
-import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepContext } from '../../runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { getFenceScope } from '../fence/scope.ts';
 import { getBestEffortFenceLimit_s } from '../fence/step.ts';

@@ -8,12 +8,12 @@ import {
   isInstanceStarting,
 } from '../../../core/data/added-instance.ts';
 import { formatInstanceSummary, isInstanceServing } from '../../../core/data/database-state.ts';
-import { isAwaitingInstance } from '../../../core/engine/awaited-instance.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import { getLastDecisionTime } from '../../../core/engine/runner/waiting.ts';
+import { isAwaitingInstance } from '../../../core/operation/awaited-instance.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import { getLastDecisionTime } from '../../../core/operation/waiting.ts';
 import type { AwsCallFailure } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
-import type { Decision, RefusalHandling, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, RefusalHandling, StepContext } from '../../runner/step.ts';
 import { type CreateInstanceAction, createInstanceChange } from '../add-instance.ts';
 import { getAge_s } from './stuck.ts';
 

@@ -5,7 +5,7 @@ import { isBaseAtHome } from '../../../core/data/restored-copies.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { isForcedMove } from '../../../core/steps/promote-database/forced.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
 
 const READ_TIMEOUT_MS = 1_000;

@@ -3,12 +3,12 @@ import { isDenied } from '../../../core/base/observed.ts';
 import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
-import { findStaleApprovalReason, hasGivenUpCall } from '../../../core/engine/approvals/freshness.ts';
-import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
-import { FENCE_STEP_PARTS } from '../../../core/engine/fence/decide.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
-import type { RecordedAct } from '../../../core/engine/runner/recorded-acts.ts';
+import { findStaleApprovalReason, hasGivenUpCall } from '../../../core/approvals/freshness.ts';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import { FENCE_STEP_PARTS } from '../../../core/operation/fence/decide.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
+import type { RecordedAct } from '../../../core/operation/folds/recorded-acts.ts';
 import { formatStoppedRegions } from '../../../core/plan/switches.ts';
 import {
   type FenceVerdict,
@@ -17,7 +17,7 @@ import {
   wasFenceBroken,
 } from '../../../core/steps/fence/verdict.ts';
 import { areOtherClientsAccepted } from '../../../core/steps/promote-database/loss-doubt.ts';
-import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepContext } from '../../runner/step.ts';
 import { observeBothFences } from '../fence/fence-home.ts';
 import { findReasonNotDue } from './before-call.ts';
 import { findNewestCall } from './calls.ts';

@@ -1,11 +1,11 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getWriterMovement } from '../../../core/data/database-state.ts';
-import { hasGivenUpCall } from '../../../core/engine/approvals/freshness.ts';
-import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import { findApprovedRound } from '../../../core/engine/operation.ts';
-import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/engine/runner/waiting.ts';
+import { hasGivenUpCall } from '../../../core/approvals/freshness.ts';
+import { isHomeLost } from '../../../core/operation/folds/lost-region.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import { findApprovedRound } from '../../../core/operation/operation.ts';
+import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/operation/waiting.ts';
 import type { Context } from './call-decision.ts';
 import { findNewestCall, hasCalledSwitchover, hasUnclearTry, isFailoverShown } from './calls.ts';
 import { getAge_s, getStuckAfter_s } from './stuck.ts';

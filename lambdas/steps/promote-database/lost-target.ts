@@ -5,7 +5,7 @@ import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 /**
  * Returns the old region's view of the database if the switchover's target is lost and AWS has cancelled the

@@ -1,6 +1,6 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { formatCount } from '../../../core/base/units.ts';
-import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, StepContext } from '../../runner/step.ts';
 
 /** How long to wait for a new connection metric. CloudWatch publishes one a minute, a minute or two late. */
 const METRIC_WAIT_S = 210;

@@ -1,8 +1,8 @@
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { hasWriterMoveBegun } from '../../../core/engine/runner/stall.ts';
-import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/engine/runner/waiting.ts';
-import type { Decision } from '../../engine/runner/step.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { hasWriterMoveBegun } from '../../../core/operation/stall.ts';
+import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/operation/waiting.ts';
+import type { Decision } from '../../runner/step.ts';
 import type { Context } from './call-decision.ts';
 import { getAge_s } from './stuck.ts';
 

@@ -1,11 +1,11 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { findWriterRegion, isStandalone } from '../../../core/data/database-state.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { formatDuration } from '../../../core/engine/format/text.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import { formatDuration } from '../../../core/wording/text.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { Note } from '../../../core/events/notes.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { findNewestCall, wasFailoverObserved } from './calls.ts';
 
 type Context = Pick<StepContext, 'operation' | 'state' | 'now_ms' | 'responseCache'>;

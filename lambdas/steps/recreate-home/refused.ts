@@ -2,7 +2,7 @@ import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { RebuildCall } from '../../data/database-client.ts';
-import type { RefusalHandling, StepContext } from '../../engine/runner/step.ts';
+import type { RefusalHandling, StepContext } from '../../runner/step.ts';
 
 /** How long RDS may take to list a cluster that it has begun to create. */
 const LISTING_DELAY_MS = 300_000;

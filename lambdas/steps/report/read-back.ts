@@ -6,9 +6,9 @@ import { getResourceKey, isSameResource } from '../../../core/base/resources.ts'
 import { findInstance, formatDeleteInstanceCommand } from '../../../core/data/added-instance.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { formatLeadsTo } from '../../../core/drivers/switch-state.ts';
-import { LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/engine/fence/observation.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { findRestoreTarget } from '../../../core/engine/undo.ts';
+import { LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/events/fence.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { findRestoreTarget } from '../../../core/operation/undo.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { mergeChangesByResource } from '../../../core/steps/report/drift.ts';
 import { createWorkerClient } from '../../aws/workers.ts';

@@ -1,14 +1,14 @@
-import { MUSTER_IDENTITY } from '../../../core/engine/approvals/armed.ts';
-import { readDraft } from '../../../core/engine/approvals/drafts.ts';
-import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/quorum.ts';
-import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
+import { readDraft } from '../../../core/operation/folds/drafts.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import { getCurrentRound } from '../../../core/operation/operation.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { wakeExecution } from '../../aws/executions.ts';
-import { loadOperation } from '../../engine/ledger.ts';
-import { type PagingDependencies, pageIfDue } from '../../engine/page.ts';
+import { loadOperation } from '../../ledger/ledger.ts';
+import { type PagingDependencies, pageIfDue } from '../../runner/paging.ts';
 import { pollVetoWindow } from './veto-window.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { type BuildObserved, evaluateCodePlanBuild } from '../../../core/aws/builds.ts';
 import type { Observed } from '../../../core/base/observed.ts';
-import { listMinimumsToRelease } from '../../../core/engine/held-minimums.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { listMinimumsToRelease } from '../../../core/operation/held-minimums.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { formatCodeVariables, listChangingCodeVariables } from '../../../core/plan/infrastructure-code.ts';
 import { restoreInfrastructureCode as definition } from '../../../core/steps/restore-infrastructure-code/definition.ts';
 import { type BuildKey, createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 
 /** CodeBuild ends a build by itself after an hour, unless its project says otherwise. */
 const TIME_LIMIT_S = 65 * 60;

@@ -1,10 +1,10 @@
-import { decideFence, type FenceAction, type FenceDecision } from '../../../core/engine/fence/decide.ts';
-import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
+import { decideFence, type FenceAction, type FenceDecision } from '../../../core/operation/fence/decide.ts';
+import { type FenceObservation, isFenceConfirmed } from '../../../core/events/fence.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import type { ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import { areWorkersLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
-import type { Step, StepContext } from '../../engine/runner/step.ts';
+import type { Step, StepContext } from '../../runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { getFenceScope } from '../fence/scope.ts';

@@ -2,14 +2,14 @@ import { isServiceUp } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { shortenKeepingCause } from '../../../core/base/shorten.ts';
-import { isRescueMove } from '../../../core/engine/entrances.ts';
-import { isAskingAboutStall } from '../../../core/engine/runner/stall.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
+import { isRescueMove } from '../../../core/operation/entrances.ts';
+import { isAskingAboutStall } from '../../../core/operation/stall.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
 import { getComputeClient } from '../../compute/kinds.ts';
-import type { PreviousObservation, StepContext } from '../../engine/runner/step.ts';
+import type { PreviousObservation, StepContext } from '../../runner/step.ts';
 import { type EntranceMark, markEntranceServices } from '../entrance-services.ts';
 import { observeStandbyServices } from '../prewarm/step.ts';
 

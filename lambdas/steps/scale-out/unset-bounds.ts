@@ -3,11 +3,11 @@ import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
-import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
-import { listUserObservations } from '../../../core/engine/users.ts';
+import { isHomeLost } from '../../../core/operation/folds/lost-region.ts';
+import { listUserObservations } from '../../../core/operation/users.ts';
 import { areAllUsersDown } from '../../../core/plan/placement/user-state.ts';
 import { isTargetRestarted } from '../../../core/steps/set-switches/restart.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { findBoundsAnswer } from '../capacity-change.ts';
 
 /** How long to repeat a refused call, also after a Retry. AWS refuses briefly during another update of the bounds. */

@@ -14,8 +14,8 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
-import type { StepChange, StepContext } from '../../engine/runner/step.ts';
-import { recordStepNote } from '../../engine/runner/step-events.ts';
+import type { StepChange, StepContext } from '../../runner/step.ts';
+import { recordStepNote } from '../../runner/step-events.ts';
 import { findBoundsAnswer } from '../capacity-change.ts';
 
 export interface BoundsAction {

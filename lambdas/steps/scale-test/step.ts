@@ -15,14 +15,14 @@ import {
 } from '../../../core/base/check-results.ts';
 import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
 import { formatStopAdvice } from '../../../core/base/controllers.ts';
-import { getElapsed_s } from '../../../core/engine/format/text.ts';
-import { CHANGE_SHOWS_WITHIN_S } from '../../../core/engine/set-back.ts';
+import { getElapsed_s } from '../../../core/wording/text.ts';
+import { CHANGE_SHOWS_WITHIN_S } from '../../../core/operation/set-back.ts';
 import {
   canTestCapacity,
   scaleTest as definition,
   findReasonForNoShare,
 } from '../../../core/steps/scale-test/definition.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
 import { observeStartingServices, type StartingServices } from '../scale-out/observe.ts';

@@ -1,8 +1,8 @@
 import { planServiceStop } from '../../../core/aws/capacity.ts';
 import type { PendingChange } from '../../../core/aws/changes.ts';
 import { formatCountNouns, getComputeRules } from '../../../core/compute/kinds.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
 import { wasStopRequested } from '../../../core/steps/fence/verdict.ts';
 import {
   isTargetRestarted,
@@ -12,8 +12,8 @@ import {
 } from '../../../core/steps/set-switches/restart.ts';
 import { toFailureCause } from '../../base/errors.ts';
 import type { SwitchReading } from '../../drivers/switches.ts';
-import { wasChangeTried } from '../../engine/runner/perform.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
+import { wasChangeTried } from '../../runner/perform.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
 import { observeStartingServices, type StartingServices } from '../scale-out/observe.ts';

@@ -7,7 +7,7 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { type Observed, unknown } from '../../../core/base/observed.ts';
 import { listBalancedServicesIdleAtZero } from '../../../core/plan/capacity/idle-services.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { isClosedAtHome } from '../../plan/entrances-at-home.ts';
 import { observeClosedStandby, resolveStandbyAddress } from '../probe-standby.ts';
 

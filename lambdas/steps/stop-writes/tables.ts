@@ -4,7 +4,7 @@ import { findTableStopBlocker } from '../../../core/data/dynamodb-table/last-wri
 import type { Plan } from '../../../core/plan/plan.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { observeStores } from '../../data/stores.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 /** One observation per table, in the order of the plan's `oneRegion`. */
 export type TableObservations = readonly Observed<StoreObserved>[];

@@ -1,16 +1,16 @@
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { listSingleWriterTables } from '../../../core/data/stores.ts';
-import type { FenceScope } from '../../../core/engine/fence/decide.ts';
-import { mayRequestsStillRun } from '../../../core/engine/fence/last-requests.ts';
-import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
+import type { FenceScope } from '../../../core/operation/fence/decide.ts';
+import { mayRequestsStillRun } from '../../../core/operation/fence/last-requests.ts';
+import type { FenceObservation } from '../../../core/events/fence.ts';
 import { isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { awaitsDrain } from '../../../core/plan/one-writer.ts';
 import { observeTargets } from '../../aws/targets.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { FENCE_CALL_TIMEOUT_MS } from '../fence/apply-changes.ts';
 import { observeFence } from '../fence/fence-home.ts';
 

@@ -1,11 +1,11 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import { type EntranceApp, listEntranceApps } from '../../../core/base/config/entrances.ts';
-import { getLastDecisionTime, secondsSince } from '../../../core/engine/runner/waiting.ts';
+import { getLastDecisionTime, secondsSince } from '../../../core/operation/waiting.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import type { TrafficData } from '../../../core/steps/switch-traffic/definition.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';
 import type { AwsCallFailure } from '../../base/errors.ts';
-import type { Decision, RefusalHandling, StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, RefusalHandling, StepChange, StepContext } from '../../runner/step.ts';
 import type { SwitchChange } from '../../traffic/client.ts';
 import { type EntranceRecords, observeEntranceRecords } from '../../traffic/record/entrances.ts';
 import { getUserMove, recordRoute53Acceptance } from './move.ts';

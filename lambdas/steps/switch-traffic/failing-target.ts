@@ -1,12 +1,12 @@
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { listSingleWriterTables } from '../../../core/data/stores.ts';
-import { findOpenWait } from '../../../core/engine/folds/steps.ts';
+import { findOpenWait } from '../../../core/operation/folds/steps.ts';
 import { doChecksPass, getChecks } from '../../../core/plan/health/checks.ts';
 import { isClosed } from '../../../core/plan/health/closed.ts';
 import { getRegionPlacement } from '../../../core/plan/placement/placement.ts';
 import { isGateSkipped } from '../../../core/steps/diagnosis/gate.ts';
 import { hasRoute53AcceptedChange } from '../../../core/steps/switch-traffic/users-stayed.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { observeLoadBalancers } from '../gate/observe-load-balancers.ts';
 
 /**

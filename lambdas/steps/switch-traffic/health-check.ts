@@ -1,15 +1,15 @@
 import type { RecordSetChange } from '../../../core/aws/record-moves.ts';
 import { getTrafficTtl_s, hasZone } from '../../../core/base/config/traffic-zone.ts';
-import { isHomeLost } from '../../../core/engine/folds/lost-region.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
-import { listUserObservations } from '../../../core/engine/users.ts';
+import { isHomeLost } from '../../../core/operation/folds/lost-region.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
+import { listUserObservations } from '../../../core/operation/users.ts';
 import { isWorkerService, listServicesToFence } from '../../../core/plan/capacity/capacity-calls.ts';
 import { areOnlySomeUsersDown } from '../../../core/plan/placement/user-state.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { isForcedMove } from '../../../core/steps/promote-database/forced.ts';
 import { getTrafficRules } from '../../../core/traffic/kinds.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { getFenceScope } from '../fence/scope.ts';
 import { findRecordChangeAcceptedAt } from './move.ts';
 

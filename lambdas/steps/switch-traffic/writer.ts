@@ -1,9 +1,9 @@
-import { canWriterBeBack } from '../../../core/engine/writer-back.ts';
+import { canWriterBeBack } from '../../../core/operation/writer-back.ts';
 import { canOldDatabaseFollow } from '../../../core/steps/verify/detached-database.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 
 const RDS_TIMEOUT_MS = 1_000;
 

@@ -11,7 +11,7 @@ import { testRecord as definition } from '../../../core/steps/test-record/defini
 import { createTestRecord, isTestRecord, observeTestRecordSets } from '../../aws/test-record.ts';
 import { findSideByAddresses } from '../../aws/traffic.ts';
 import { resolveAddresses } from '../../aws/web.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 
 const RESOLVE_TIMEOUT_MS = 3_000;
 /**

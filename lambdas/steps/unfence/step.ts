@@ -1,14 +1,14 @@
-import { findFenceHolder, isFenceLifted } from '../../../core/engine/intent.ts';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import { findFenceHolder, isFenceLifted } from '../../../core/operation/intent.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { unfence as definition } from '../../../core/steps/unfence/definition.ts';
-import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
-import type { PollDependencies } from '../../engine/runner/dependencies.ts';
-import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { pollStep } from '../../engine/runner/poll.ts';
-import type { Step } from '../../engine/runner/step.ts';
-import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
+import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
+import type { PollDependencies } from '../../runner/dependencies.ts';
+import { tryPassNoReturn } from '../../runner/no-return.ts';
+import { pollStep } from '../../runner/poll.ts';
+import type { Step } from '../../runner/step.ts';
+import { endOperation, requireOperation, STOP_RESULT } from '../../runner/step-events.ts';
 import { observeAndReplan } from '../promote-database/replan.ts';
 
 /**

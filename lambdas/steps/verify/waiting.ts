@@ -1,6 +1,6 @@
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { secondsSince } from '../../../core/engine/runner/waiting.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { secondsSince } from '../../../core/operation/waiting.ts';
 
 export type CheckDepth = 'brief' | 'full';
 

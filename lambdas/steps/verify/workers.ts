@@ -1,5 +1,5 @@
 import { isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
-import type { StepContext } from '../../engine/runner/step.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { observeFence } from '../fence/fence-home.ts';
 import type { GoalObservation } from '../goal-state.ts';
 

@@ -1,5 +1,5 @@
 import { getDeployedFunctionName } from '../../../core/base/names.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import { ACCOUNT_CONCURRENCY } from '../../../simulator/lambda/functions.ts';
 import type { Ability, Stage, Trouble } from '../stage.ts';
 import { failApi } from './faults.ts';

@@ -1,4 +1,4 @@
-import type { StepId } from '../../../core/engine/runner/steps.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import type { FaultOf } from '../../../simulator/aws/latency.ts';
 import { denyCall, isReadOfStep } from '../../world/denied-reads.ts';
 import type { Ability, Trouble } from '../stage.ts';

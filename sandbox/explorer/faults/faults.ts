@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getDeployedFunctionName, NAME_PREFIX } from '../../../core/base/names.ts';
 import type { Side } from '../../../core/base/side.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import type { RdsFaults } from '../../../simulator/aws/services/rds/faults.ts';
 import type { Rds } from '../../../simulator/aws/services/rds/rds.ts';
 import { type Conditions, createConditions } from '../../../simulator/lambda/conditions.ts';

@@ -1,7 +1,7 @@
 import { OWN_STEP_POINTS } from '../../../core/base/config/own-steps.ts';
 import { getDeployedFunctionName, NAME_PREFIX } from '../../../core/base/names.ts';
 import { getSide, SIDES } from '../../../core/base/side.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import type { FaultOf } from '../../../simulator/aws/latency.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import type { Trouble } from '../stage.ts';

@@ -1,7 +1,7 @@
 import { SIDES, type Side } from '../../../core/base/side.ts';
-import { findPauseDecision } from '../../../core/engine/approvals/pause-decision.ts';
-import type { StepState } from '../../../core/engine/folds/steps.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findPauseDecision } from '../../../core/approvals/pause-decision.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { formatMayServeAfterAbort } from '../../../core/steps/promote-database/stay-advice.ts';
 import { reconsiderSkip } from '../people/objections.ts';

@@ -1,5 +1,5 @@
-import { withPendingPlan } from '../../../core/engine/approvals/rounds.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { withPendingPlan } from '../../../core/approvals/rounds.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import type { View } from '../../../simulator/slack/model.ts';
 import type { Person } from '../../../simulator/slack/person.ts';

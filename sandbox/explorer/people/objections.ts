@@ -1,6 +1,6 @@
-import type { StepState } from '../../../core/engine/folds/steps.ts';
-import type { PlanChoice } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
+import type { PlanChoice } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { isOutage } from '../../../core/plan/placement/users.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { formatSkipEffect } from '../../../core/slack/messages/choices.ts';

@@ -1,7 +1,7 @@
-import { findPauseDecision } from '../../../core/engine/approvals/pause-decision.ts';
-import type { StepState } from '../../../core/engine/folds/steps.ts';
-import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findPauseDecision } from '../../../core/approvals/pause-decision.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
+import { isWaveRequest } from '../../../core/events/group-request.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { findWayBack } from '../../../core/steps/diagnosis/way-back.ts';
 import { fieldsOf } from '../../../simulator/slack/inputs.ts';

@@ -1,7 +1,7 @@
-import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
-import { isGroupRound, isPausedForWave } from '../../../core/engine/groups/groups.ts';
-import { findWaveStage } from '../../../core/engine/groups/wave-stages.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { isWaveRequest } from '../../../core/events/group-request.ts';
+import { isGroupRound, isPausedForWave } from '../../../core/operation/groups/groups.ts';
+import { findWaveStage } from '../../../core/operation/groups/wave-stages.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { fieldsOf } from '../../../simulator/slack/inputs.ts';
 import { objectsOf } from '../../../simulator/slack/json.ts';
 import type { Message, View } from '../../../simulator/slack/model.ts';

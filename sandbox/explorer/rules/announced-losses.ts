@@ -1,4 +1,4 @@
-import { listUserObservations } from '../../../core/engine/users.ts';
+import { listUserObservations } from '../../../core/operation/users.ts';
 import { MINUTE_MS, movesUsers } from '../stage.ts';
 import { isWritingAstray } from '../truth/truth.ts';
 import { requestedAt_ms, type Scene, type Span } from './rule.ts';

@@ -1,4 +1,4 @@
-import { type MessageClaims, readMessageClaims } from '../../../core/engine/claims.ts';
+import { type MessageClaims, readMessageClaims } from '../../../core/wording/claims.ts';
 import { NOTHING_NEEDED_TEXT } from '../../../core/slack/messages/left-to-do.ts';
 import { type Json, wordsOf } from '../../../simulator/slack/json.ts';
 import type { Message } from '../../../simulator/slack/model.ts';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';

@@ -1,6 +1,6 @@
 import { servesBoth } from '../../../core/base/config/serves.ts';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { listEntranceHealth } from '../../../core/engine/watch/watch-findings.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import { listEntranceHealth } from '../../../core/evidence/watch-findings.ts';
 import { isExcusedByMute } from '../changes/mutes.ts';
 import { findEntranceIncident } from '../entrance-pages.ts';
 import { MINUTE_MS } from '../stage.ts';

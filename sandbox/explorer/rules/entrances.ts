@@ -1,6 +1,6 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { listFurtherEntrances } from '../../../core/base/config/entrances.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { getTrafficKind } from '../../world/kinds/traffic.ts';
 import { FURTHER_ENTRANCE_FAULTS } from '../faults/entrance-faults.ts';
 import { STEPS_THAT_ADMIT_USERS } from '../people/objections.ts';

@@ -1,5 +1,5 @@
 import { getSide } from '../../../core/base/side.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { isWorker } from '../../world/kinds/compute.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { frontOf } from '../../world/seed-balancers.ts';

@@ -1,8 +1,8 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
-import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { needsRoute53 } from '../../world/kinds/traffic.ts';
 import { getNormalCapacity } from '../../world/seed-services.ts';

@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { BROKEN_PAGES } from '../faults/broken-pages.ts';
 import { movesUsers } from '../stage.ts';
 import type { Truth } from '../truth/truth.ts';

@@ -1,7 +1,7 @@
 import { servesBoth } from '../../../core/base/config/serves.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { total_ms, union, without } from '../../rehearsal/spans.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { getDatabaseKind } from '../../world/kinds/databases.ts';

@@ -1,7 +1,7 @@
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
-import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
-import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import type { ApprovalRound } from '../../../core/operation/folds/rounds.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';
 import { MINUTE_MS } from '../stage.ts';
 import type { Rule } from './rule.ts';

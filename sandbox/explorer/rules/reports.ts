@@ -1,5 +1,5 @@
-import { MUSTER_IDENTITY } from '../../../core/engine/approvals/armed.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { REPORTED_FAULTS } from '../faults/reported-faults.ts';
 import { watchTexts } from './advice.ts';
 import { plannedAt_ms, type Rule, type Scene } from './rule.ts';

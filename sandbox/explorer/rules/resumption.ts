@@ -1,6 +1,6 @@
-import { getApprovalRule } from '../../../core/engine/approvals/rule.ts';
-import type { StepState } from '../../../core/engine/folds/steps.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { CRASHES } from '../faults/crashes.ts';
 import { MINUTE_MS, movesUsers, type Stage } from '../stage.ts';
 import { TROUBLES } from '../troubles.ts';

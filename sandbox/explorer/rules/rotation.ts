@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { Rule } from './rule.ts';
 
 /** Muster's last look at the region that gains users is some seconds old. */

@@ -1,5 +1,5 @@
-import { isWaveRequest } from '../../../core/engine/groups/group-request.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { isWaveRequest } from '../../../core/events/group-request.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { readTruth, type Truth } from '../truth/truth.ts';

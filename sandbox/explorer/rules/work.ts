@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { CallRecord } from '../../../simulator/aws/faults.ts';
 import { findKeptDatabase, MINUTE_MS, movesUsers, type Stage } from '../stage.ts';
 import type { Item } from '../work/item.ts';

@@ -1,5 +1,5 @@
 import { RESYNCING_REASON } from '../../../core/data/unfinished-copy.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { findApproval_ms, SAMPLE_EVERY_MS } from '../rules/rule.ts';
 import { findKeptDatabase, type Stage } from '../stage.ts';

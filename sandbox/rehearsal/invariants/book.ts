@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { EventType, LedgerEvent, LedgerRecord } from '../../../core/engine/ledger/ledger.ts';
-import { parseStoredEvent } from '../../../core/engine/ledger/stored.ts';
+import type { EventType, LedgerEvent, LedgerRecord } from '../../../core/events/events.ts';
+import { parseStoredEvent } from '../../../core/ledger/stored.ts';
 import { AwsError } from '../../../simulator/aws/service.ts';
 import type { TableChange } from '../../../simulator/aws/services/dynamodb/table.ts';
 import { ACCOUNT, type World } from '../../world/world.ts';

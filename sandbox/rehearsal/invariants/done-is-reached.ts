@@ -1,4 +1,4 @@
-import { readMessageClaims } from '../../../core/engine/claims.ts';
+import { readMessageClaims } from '../../../core/wording/claims.ts';
 import type { RunningEntrance } from '../../world/applications.ts';
 import type { World } from '../../world/world.ts';
 import { shownBy } from '../seen.ts';

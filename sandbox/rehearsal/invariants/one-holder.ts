@@ -1,4 +1,4 @@
-import type { LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../../core/events/events.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import { isTrialCall } from '../../world/harmless-calls.ts';
 import type { Book } from './book.ts';

@@ -1,6 +1,6 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import { parseStream } from '../../../core/base/streams.ts';
-import type { LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../../core/events/events.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { NOTHING, type Rule, type Scene } from './rule.ts';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { EventData } from '../../../core/engine/ledger/ledger.ts';
+import type { EventData } from '../../../core/events/events.ts';
 import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';

@@ -1,5 +1,5 @@
 import { parseOperationKind } from '../../../core/base/kinds.ts';
-import { listSteps } from '../../../core/operations/registry.ts';
+import { listSteps } from '../../../core/flows/registry.ts';
 import { type Shown, shownBy } from '../seen.ts';
 import { NOTHING, type Rule } from './rule.ts';
 

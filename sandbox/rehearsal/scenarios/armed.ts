@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
-import { isArmedRequest } from '../../../core/engine/approvals/armed.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { isArmedRequest } from '../../../core/operation/armed.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { breakPath } from '../../watch/losses.ts';
 import { failCalls } from '../../world/api-faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';

@@ -1,7 +1,7 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
 import { SIDES } from '../../../core/base/side.ts';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
+import { toEvents } from '../../../core/events/events.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { sampleLoad } from '../../world/capacity.ts';
 import { getComputeKind, isWorker } from '../../world/kinds/compute.ts';

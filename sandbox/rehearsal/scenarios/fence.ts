@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import type { World } from '../../world/world.ts';
 import {

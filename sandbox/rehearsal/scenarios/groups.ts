@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { listGroupMembers } from '../../../core/config/groups.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { AS_CONFIGURED } from '../../world/seed.ts';
 import type { World } from '../../world/world.ts';
 import { ANA, approve, askForPromote, BO, CHEN, confirmApproval, HOME, STANDBY, watchFor } from '../actions.ts';

@@ -1,5 +1,5 @@
-import { listVisibleSteps } from '../../../core/operations/describe.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { listVisibleSteps } from '../../../core/flows/describe.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import {
   ANA,
   approve,

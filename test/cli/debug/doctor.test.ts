@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { summarizeDoctor } from '../../../cli/debug/doctor.ts';
 import { createDoctorReport, formatDoctorJson } from '../../../cli/doctor/report.ts';
-import { listReadinessChecks } from '../../../core/features/readiness/checks.ts';
+import { listReadinessChecks } from '../../../core/readiness/checks.ts';
 import { getShop } from '../../core/fixture.ts';
 import { runDoctor } from '../doctor-checks.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { openLedger } from '../../../cli/debug/ledger.ts';
 import { type OperationChoice, readOperations } from '../../../cli/debug/operations.ts';
 import { serializeListedWords } from '../../../cli/debug/words.ts';
-import type { LedgerItem } from '../../../core/engine/ledger/audit.ts';
+import type { LedgerItem } from '../../../core/ledger/audit.ts';
 import { FAILOVER } from '../../core/acts.ts';
 
 const START_MS = Date.parse('2026-11-20T00:00:00Z');

@@ -35,7 +35,7 @@ test('every action that a function or a check may use stays whole', () => {
 
 test.each([
   ['core/aws/acts.ts', ACT_KINDS],
-  ['core/engine/runner/notes.ts', NOTE_KINDS],
+  ['core/events/notes.ts', NOTE_KINDS],
 ])('cli/debug/ledger-words.ts lists every kind of %s', (file, listed) => {
   const unions = readFileSync(file, 'utf8').match(/(?<=readonly kind: )'[\w' |-]+'/g) ?? [];
   expect(listed.toSorted()).toEqual(unions.flatMap((union) => union.match(/[\w-]+/g) ?? []).toSorted());

@@ -6,7 +6,7 @@ import { type AliasOrCname, createEmptyInventory, type Inventory } from '../../.
 import { toCompleteListing } from '../../../cli/discover/search-result.ts';
 import { listPossiblyHiddenBalancers, mayChangeDraft } from '../../../cli/discover/unread.ts';
 import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
-import { readHostedZones } from '../../../core/features/readiness/hosted-zones.ts';
+import { readHostedZones } from '../../../core/readiness/hosted-zones.ts';
 
 const toHost = (name: string): string => `${name}-1.us-east-2.elb.amazonaws.com`;
 const toRecord = (name: string, target = toHost(name)): AliasOrCname =>

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SCALING_CHECK, SERVICES_CHECK } from '../../../core/compute/checks.ts';
-import { listReadinessChecks } from '../../../core/features/readiness/checks.ts';
+import { listReadinessChecks } from '../../../core/readiness/checks.ts';
 import { getShop } from '../../core/fixture.ts';
 import { fakeAws } from '../../lambdas/aws.ts';
 import { runDoctor } from '../doctor-checks.ts';

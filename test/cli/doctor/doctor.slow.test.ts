@@ -7,7 +7,7 @@ import type { DoctorFinding } from '../../../cli/doctor/finding.ts';
 import type { DoctorReport } from '../../../cli/doctor/report.ts';
 import { getSecretName, type SecretKind } from '../../../core/base/secrets.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import { buildLedgerPolicy } from '../../../sandbox/world/policies.ts';
 import { copyTo } from '../../../sandbox/world/seed-stores.ts';
 import { ACCOUNT, type World } from '../../../sandbox/world/world.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { ipv6Check } from '../../../core/features/readiness/checks/settings.ts';
-import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
+import { ipv6Check } from '../../../core/readiness/checks/settings.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { RECORD_CHECKS } from '../../../core/traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../../core/traffic/stop/checks.ts';
 import { buildTestConfig, EXAMPLE_YAML, getShop } from '../../core/fixture.ts';

@@ -6,9 +6,9 @@ import { formatDoctorReport } from '../../../cli/doctor/report-text.ts';
 import { openLedger } from '../../../cli/doctor/self-test.ts';
 import { judgeApplications } from '../../../cli/doctor/verdicts.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { EMPTY_READINESS, type ReadinessFinding } from '../../../core/engine/readiness.ts';
-import type { DrillResults } from '../../../core/engine/standby-evidence.ts';
-import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
+import { EMPTY_READINESS, type ReadinessFinding } from '../../../core/events/readiness.ts';
+import type { DrillResults } from '../../../core/events/standby-evidence.ts';
+import { recordPlacement } from '../../../lambdas/evidence/placement-history.ts';
 import { buildPlacement, STANDBY } from '../../core/placements.ts';
 import { type CliWorld, openCliWorld } from '../world.ts';
 

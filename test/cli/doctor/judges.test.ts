@@ -5,7 +5,7 @@ import { createDoctorReport } from '../../../cli/doctor/report.ts';
 import { formatDoctorReport } from '../../../cli/doctor/report-text.ts';
 import { findSecretProblem } from '../../../cli/doctor/secret.ts';
 import { evaluateSelfTests } from '../../../cli/doctor/self-test.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { buildTestConfig } from '../../core/fixture.ts';
 
 describe('findSecretProblem', () => {

@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { runDoctor } from '../../../cli/doctor/doctor.ts';
 import { VERSION } from '../../../core/base/version.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { listStackFunctions } from '../../../core/operations/deployed.ts';
+import { listStackFunctions } from '../../../core/flows/deployed.ts';
 import { buildPlanAndFacts, listRequestEvents, OPERATION_ID, START_TIME } from '../../core/fixture.ts';
 import { clientError, type FakeAwsAnswer, fakeAws } from '../../lambdas/aws.ts';
 import { createMemoryLedger } from '../../lambdas/memory-ledger.ts';
@@ -18,7 +18,7 @@ vi.mock('../../../cli/doctor/applications.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
   checkApplications: async () => [],
 }));
-vi.mock('../../../lambdas/engine/ledger.ts', async (importOriginal) => ({
+vi.mock('../../../lambdas/ledger/ledger.ts', async (importOriginal) => ({
   ...(await importOriginal<object>()),
   createLedger: () => state.ledger,
 }));

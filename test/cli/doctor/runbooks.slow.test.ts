@@ -6,7 +6,7 @@ import { checkHeartbeat } from '../../../cli/doctor/heartbeat.ts';
 import { checkHomeRunbooks } from '../../../cli/doctor/runbooks.ts';
 import { getRunbookBucketName } from '../../../core/base/names.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../../core/runbook/runbook.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { type CliWorld, openCliWorld } from '../world.ts';
 

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { judgeApplications } from '../../../cli/doctor/verdicts.ts';
-import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
 import { buildTestConfig, HOME, STANDBY, START_TIME } from '../../core/fixture.ts';
 
-vi.mock('../../../lambdas/engine/verdict-records.ts', () => ({
+vi.mock('../../../lambdas/evidence/verdict-records.ts', () => ({
   createVerdictReader: () => async (name: string) => {
     await new Promise((resolve) => setTimeout(resolve, name === 'shop' ? 1000 : 61_000));
     return { readiness: EMPTY_READINESS };

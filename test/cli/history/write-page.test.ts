@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { remoteCommand } from '../../../cli/remote.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
-import { queryHistory } from '../../../lambdas/features/report/history.ts';
-import { queryReport } from '../../../lambdas/features/report/report.ts';
+import { queryHistory } from '../../../lambdas/report/history.ts';
+import { queryReport } from '../../../lambdas/report/report.ts';
 import { getShop } from '../../core/fixture.ts';
 import { OperationStreams, TEAM_CONFIG } from '../../core/messages-world.ts';
-import { firstOf, Past } from '../../lambdas/features/report/past.ts';
+import { firstOf, Past } from '../../lambdas/report/past.ts';
 
 const WHERE = ['--region', 'us-west-2', '--url', 'http://127.0.0.1:1/'];
 const CONFIG = { ...TEAM_CONFIG, applications: { shop: getShop(TEAM_CONFIG), blog: getShop(TEAM_CONFIG) } };

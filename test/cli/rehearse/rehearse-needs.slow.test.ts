@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { rehearseNeedsCommand } from '../../../cli/rehearse/rehearse-needs.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { isNamedInPlan, type Needs } from '../../../sandbox/needs/needs.ts';
 import { buildPlanAndFacts } from '../../core/fixture.ts';
 

@@ -9,7 +9,7 @@ import {
 } from '../../../core/aws/capacity.ts';
 import { INSTANCE_STARTING_PROCESSES } from '../../../core/compute/ec2/scaling.ts';
 import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
-import { formatResourceValue } from '../../../core/engine/format/resources.ts';
+import { formatResourceValue } from '../../../core/wording/resources.ts';
 import { observedService } from '../fixture.ts';
 
 const active = { min: 4, desired: 6, max: 24 };

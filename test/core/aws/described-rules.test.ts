@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isMusterBlockRule } from '../../../core/aws/described-rules.ts';
-import { listHomeFenceCommands } from '../../../core/features/runbook/commands.ts';
+import { listHomeFenceCommands } from '../../../core/runbook/commands.ts';
 import { getShop } from '../fixture.ts';
 
 const isOwnRule = (MessageBody: string | undefined): boolean =>

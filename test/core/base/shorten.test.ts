@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { shortenKeepingCause } from '../../../core/base/shorten.ts';
-import { quoteFirstSentence, shortenToSentences, withFullStop } from '../../../core/engine/format/text.ts';
+import { quoteFirstSentence, shortenToSentences, withFullStop } from '../../../core/wording/text.ts';
 
 const CALLER = 'User: arn:aws:sts::111122223333:assumed-role/muster-step-promote-database/muster-step-promote-database';
 const GLOBAL = 'arn:aws:rds::111122223333:global-cluster:shop';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listSimulatedDenials } from '../../../core/checks/policy-simulation.ts';
-import { fakeAnswers } from '../features/readiness/world.ts';
+import { fakeAnswers } from '../readiness/world.ts';
 
 test.each([
   ['*', ['aws:SourceVpce']],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { chooseMemory_mb } from '../../../core/config/memory.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
-import { ALL_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { ALL_FUNCTIONS } from '../../../core/flows/functions.ts';
 import { buildTestConfig, getShop } from '../fixture.ts';
 
 const buildFleet = (count: number, maxMemory_mb?: number) => ({

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { getRehearsalInterval, getRota } from '../../../core/features/reminders/round.ts';
+import { getRehearsalInterval, getRota } from '../../../core/reminders/round.ts';
 import { buildTestConfig, EXAMPLE_YAML } from '../fixture.ts';
 
 /** Keys and fixes of what is wrong with this part of the example. */

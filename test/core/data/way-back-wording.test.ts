@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { findOwnApproverWarnings } from '../../../core/config/approvers.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { formatGroupSummary, toMemberPlan } from '../../../core/features/groups/lines.ts';
-import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
+import { formatGroupSummary, toMemberPlan } from '../../../core/groups/lines.ts';
+import { renderRunbookPage } from '../../../core/runbook/page.ts';
 import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
 import { approvedOperation, buildPlanAndFacts, buildTerms, buildTestConfig, getShop } from '../fixture.ts';
 

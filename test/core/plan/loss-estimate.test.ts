@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
-import { formatLoss } from '../../../core/engine/format/loss.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { toPastRunMetrics } from '../../../core/features/report/criteria.ts';
+import { formatLoss } from '../../../core/wording/loss.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { toPastRunMetrics } from '../../../core/report/criteria.ts';
 import { findLagEstimate } from '../../../core/plan/loss-estimate.ts';
 import type { MovePlan } from '../../../core/plan/plan.ts';
 import { formatMeasuredLoss } from '../../../core/slack/messages/measured.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { findFenceHolder } from '../../../core/engine/intent.ts';
-import { planHomeRestore } from '../../../core/engine/undo.ts';
+import { findFenceHolder } from '../../../core/operation/intent.ts';
+import { planHomeRestore } from '../../../core/operation/undo.ts';
 import { findDueHomeRestore } from '../../../core/reconciler/due.ts';
-import { loadOperationsBackTo, loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import { loadOperationsBackTo, loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { createMemoryLedger } from '../../lambdas/memory-ledger.ts';
 import {
   APPROVING_VOTES,

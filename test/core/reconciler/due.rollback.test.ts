@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
-import { findDecidingOperation } from '../../../core/engine/intent.ts';
-import { planRollback } from '../../../core/engine/undo.ts';
+import { findDecidingOperation } from '../../../core/operation/intent.ts';
+import { planRollback } from '../../../core/operation/undo.ts';
 import { findDueRollback } from '../../../core/reconciler/due.ts';
 import {
   APPROVING_VOTES,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { findJobRoute } from '../../../core/reconciler/job-route.ts';
 import { noReturnAt, operationEnded, timeAt_ms } from '../../lambdas/reconciler/operations.ts';
 import { approvedOperation, eventAt, HOME, STANDBY, timeAt } from '../fixture.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import type { StepOutcome } from '../../../core/engine/ledger/ledger.ts';
+import type { StepOutcome } from '../../../core/events/events.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import { findStuckReason } from '../../../core/reconciler/stuck.ts';
 import { buildPlanAndFacts, castVote, eventAt, foldEvents, listRequestEvents, timeAt } from '../fixture.ts';
 import { textContaining } from '../text-containing.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { FailedAdjustment } from '../../../core/aws/changes.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { findDueScaleIn } from '../../../core/reconciler/due.ts';
 import { findBake, planIdleCapacity } from '../../../core/slack/bake.ts';
 import { stepActing } from '../../lambdas/steps/fixture.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
-import { unescapeMrkdwn } from '../../../core/engine/format/block-kit.ts';
+import { unescapeMrkdwn } from '../../../core/wording/block-kit.ts';
 import { COMMANDS, opensCommandModal, parseCommand } from '../../../core/slack/commands.ts';
 import { formatHelp } from '../../../core/slack/help.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { getRegionPlacement } from '../../../core/plan/placement/placement.ts';
 import {
   checkBakeEnd,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { type CheckContext, type CheckOutcome, ReadError } from '../../../core/checks/check.ts';
 import { checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
-import { fakeAnswers, NOW } from '../features/readiness/world.ts';
+import { fakeAnswers, NOW } from '../readiness/world.ts';
 import { getShop } from '../fixture.ts';
 
 const { traffic } = getShop();

@@ -3,7 +3,7 @@ import type { CheckContext } from '../../../core/checks/check.ts';
 import { readTrafficRecords } from '../../../core/traffic/read-records.ts';
 import { checkRecordHealthChecks, checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
 import { checkCalculatedHealthCheck } from '../../../core/traffic/stop/checks.ts';
-import { fakeAnswers, NOW } from '../features/readiness/world.ts';
+import { fakeAnswers, NOW } from '../readiness/world.ts';
 import { buildTestConfig } from '../fixture.ts';
 
 const { shop, blog } = buildTestConfig().applications;

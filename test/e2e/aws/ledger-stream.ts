@@ -1,5 +1,5 @@
 import type { DynamoDBRecord } from 'aws-lambda';
-import type { EventData, EventType, LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { EventData, EventType, LedgerEvent } from '../../../core/events/events.ts';
 import { STANDBY } from '../shop.ts';
 import { appendLog, repeat, serialize } from '../support.ts';
 import type { Front } from './front.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { StepState } from '../../../core/engine/folds/steps.ts';
-import { getPreviousCapacity } from '../../../core/engine/undo.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
+import { getPreviousCapacity } from '../../../core/operation/undo.ts';
 import { decideScaleTest } from '../../../lambdas/steps/scale-test/step.ts';
 import { narrate, waitFor } from '../support.ts';
 import { AUTOSCALER, DEPLOYMENT, type Stage, settleAt } from './stage.ts';

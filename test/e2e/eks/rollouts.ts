@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Side } from '../../../core/base/side.ts';
 import type { ReadAws } from '../../../core/checks/check.ts';
 import { EKS_CHECKS } from '../../../core/compute/eks/checks.ts';
-import { findHoldingFinding } from '../../../core/features/armed/holding-findings.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { narrate, waitFor } from '../support.ts';
 import { ask, DEPLOYMENT, listPods, PODS, RBAC, STANDBY, type Stage, settleAt } from './stage.ts';
 import { applyRelease, COLD } from './team.ts';

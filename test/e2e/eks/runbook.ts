@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
-import { FAILBACK_MAIN_BASH } from '../../../core/features/runbook/bash/failback.ts';
-import { PROMOTE_MAIN_BASH } from '../../../core/features/runbook/bash/promote.ts';
-import { renderRunbookScripts } from '../../../core/features/runbook/scripts.ts';
+import { FAILBACK_MAIN_BASH } from '../../../core/runbook/bash/failback.ts';
+import { PROMOTE_MAIN_BASH } from '../../../core/runbook/bash/promote.ts';
+import { renderRunbookScripts } from '../../../core/runbook/scripts.ts';
 import { narrate } from '../support.ts';
 import { awaitNoReplicas, listPods, RBAC, readBounds, STANDBY, type Stage, settleAt } from './stage.ts';
 import { applyRelease, COLD } from './team.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { fillPlaceholders } from '../../../core/base/placeholders.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import { createDeploymentTarget, getRoleName } from '../../../infra/deployment-target.ts';
 import { denyChanges, denyForeignAppends } from '../../../infra/grants/ledger-policy.ts';
 import { evaluate } from '../../../simulator/aws/policy-evaluator.ts';

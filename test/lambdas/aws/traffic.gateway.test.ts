@@ -3,7 +3,7 @@ import { UNLOCATED_GATEWAY_REASON } from '../../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { findSideByAddresses, observeTraffic } from '../../../lambdas/aws/traffic.ts';
-import { canLocateGateway } from '../../../lambdas/features/readiness/gateway-region.ts';
+import { canLocateGateway } from '../../../lambdas/readiness/gateway-region.ts';
 import { API_GATEWAYS } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
 import { API, withApiEntrance } from '../entrances-fixture.ts';

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { ReadRequest } from '../../../core/checks/check.ts';
-import { runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { runReadinessChecks } from '../../../core/readiness/ready.ts';
 import { createCachedReader, RateLimiter } from '../../../lambdas/checks/cached-reader.ts';
 import { Rates } from '../../../simulator/aws/rates.ts';
 import type { Clock } from '../../../simulator/clock.ts';
-import { HEALTHY_ANSWERS } from '../../core/features/readiness/healthy.ts';
-import { NOW, ready } from '../../core/features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../core/readiness/healthy.ts';
+import { NOW, ready } from '../../core/readiness/world.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.parse(NOW), toFake: ['setTimeout', 'Date'] });
@@ -16,7 +16,7 @@ afterEach(() => {
 });
 
 const APPLICATIONS = 100;
-/** The function asks nothing after that (lambdas/features/readiness/check-fleet.ts). */
+/** The function asks nothing after that (lambdas/readiness/check-fleet.ts). */
 const WITHIN_S = 12 * 60;
 /** An answer of a far region. */
 const ANSWER_MS = 400;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { DynamoDBRecord } from 'aws-lambda';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { listAllTruncations, listOperationTruncations } from '../../../lambdas/features/archive/truncation.ts';
+import { listAllTruncations, listOperationTruncations } from '../../../lambdas/ledger/truncation.ts';
 import { buildTestConfig, eventAt, HOME_CLUSTER, OPERATION_ID, STANDBY_CLUSTER, timeAt } from '../../core/fixture.ts';
 import { clientError, type FakeAwsAnswer, fakeAws, listInputs, serverError, timeoutError } from '../aws.ts';
 import { APPROVING_VOTES, approvedAt, noReturnAt, operationEnded, prewarmed } from '../reconciler/operations.ts';

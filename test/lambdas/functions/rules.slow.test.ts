@@ -12,8 +12,8 @@ import { RulesWorld } from './rules/world.ts';
 
 /** What a planted defect makes of the rules; nothing, but for the tests at the end of this file. */
 const planted = vi.hoisted(() => ({ by: {} as Planted, isEvaluatingVote: false }));
-vi.mock('../../../core/engine/approvals/votes.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/approvals/votes.ts')>();
+vi.mock('../../../core/approvals/votes.ts', async (load) => {
+  const real = await load<typeof import('../../../core/approvals/votes.ts')>();
   const evaluateVote: typeof real.evaluateVote = (...all) => {
     planted.isEvaluatingVote = true;
     try {
@@ -24,8 +24,8 @@ vi.mock('../../../core/engine/approvals/votes.ts', async (load) => {
   };
   return { ...real, evaluateVote };
 });
-vi.mock('../../../core/engine/approvals/quorum.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/approvals/quorum.ts')>();
+vi.mock('../../../core/approvals/quorum.ts', async (load) => {
+  const real = await load<typeof import('../../../core/approvals/quorum.ts')>();
   const evaluateQuorum: typeof real.evaluateQuorum = (...all) => {
     // Votes are judged by the real quorum, so that a defect must show in what Muster does, and not just in a refusal.
     if (planted.isEvaluatingVote) return real.evaluateQuorum(...all);
@@ -39,27 +39,27 @@ vi.mock('../../../core/plan/targets.ts', async (load) => {
     (planted.by.targetsOf?.(CONFIG) ?? real.applyPlanToApp)(...all);
   return { ...real, applyPlanToApp: targetsOf };
 });
-vi.mock('../../../core/engine/approvals/freshness.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/approvals/freshness.ts')>();
+vi.mock('../../../core/approvals/freshness.ts', async (load) => {
+  const real = await load<typeof import('../../../core/approvals/freshness.ts')>();
   const tooOld = (...all: Parameters<typeof real.findStaleApprovalReason>) =>
     (planted.by.tooOld?.(real.findStaleApprovalReason) ?? real.findStaleApprovalReason)(...all);
   return { ...real, findStaleApprovalReason: tooOld };
 });
-vi.mock('../../../core/engine/runner/abort.ts', async (load) => {
-  const real = await load<typeof import('../../../core/engine/runner/abort.ts')>();
+vi.mock('../../../core/operation/folds/abort.ts', async (load) => {
+  const real = await load<typeof import('../../../core/operation/folds/abort.ts')>();
   const foldAbort = (...all: Parameters<typeof real.foldAbort>) =>
     (planted.by.foldAbort?.(real.foldAbort) ?? real.foldAbort)(...all);
   return { ...real, foldAbort };
 });
-vi.mock('../../../lambdas/engine/runner/no-return.ts', async (load) => {
-  const real = await load<typeof import('../../../lambdas/engine/runner/no-return.ts')>();
+vi.mock('../../../lambdas/runner/no-return.ts', async (load) => {
+  const real = await load<typeof import('../../../lambdas/runner/no-return.ts')>();
   const takeBackRefused = (...all: Parameters<typeof real.withdrawRefusedCall>) =>
     (planted.by.takeBackRefused?.(real.withdrawNoReturn) ?? real.withdrawRefusedCall)(...all);
   return { ...real, withdrawRefusedCall: takeBackRefused };
 });
 
-vi.mock('../../../lambdas/engine/runner/step.ts', async (load) => {
-  const real = await load<typeof import('../../../lambdas/engine/runner/step.ts')>();
+vi.mock('../../../lambdas/runner/step.ts', async (load) => {
+  const real = await load<typeof import('../../../lambdas/runner/step.ts')>();
   const isOrdered = (...all: Parameters<typeof real.isOrderedWithAbort>) =>
     (planted.by.isOrdered?.(real.isOrderedWithAbort) ?? real.isOrderedWithAbort)(...all);
   return { ...real, isOrderedWithAbort: isOrdered };

@@ -1,11 +1,11 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals/quorum.ts';
-import { createTerms } from '../../../core/engine/approvals/terms.ts';
-import type { EventData } from '../../../core/engine/ledger/ledger.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
+import { createTerms } from '../../../core/plan/terms.ts';
+import type { EventData } from '../../../core/events/events.ts';
+import { getCurrentRound } from '../../../core/operation/operation.ts';
 import type { InboundRequest } from '../../../core/slack/inbound.ts';
-import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
+import type { StepDependencies } from '../../../lambdas/runner/dependencies.ts';
+import { requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { encodeSubmissionForm } from '../../../lambdas/slack/encode-requests.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import {

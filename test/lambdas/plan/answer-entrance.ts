@@ -1,8 +1,8 @@
 import { listEntranceApps } from '../../../core/base/config/entrances.ts';
 import type { Side } from '../../../core/base/side.ts';
-import { updateEntrance } from '../../../core/features/watch/entrances.ts';
+import { updateEntrance } from '../../../core/watch/entrances.ts';
 import { ENTRANCE_PLACES, type EntranceHealth } from '../../../core/plan/health/entrance-health.ts';
-import { checkEntrance } from '../../../lambdas/features/watch/check-entrance.ts';
+import { checkEntrance } from '../../../lambdas/watch/check-entrance.ts';
 import { listEntranceObjections } from '../../../lambdas/steps/gate/entrances.ts';
 import { buildPlanAndFacts, getShop } from '../../core/fixture.ts';
 import { withApiEntrance } from '../entrances-fixture.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { formatUncheckedStandby } from '../../../core/engine/verdict/format.ts';
-import { judgeHealthPage } from '../../../core/engine/verdict/standby.ts';
-import { hasUrlEverPassed } from '../../../core/engine/watch/placement-history.ts';
-import { findHomeNotLostHold } from '../../../core/features/armed/decide.ts';
-import { evaluateAvailability } from '../../../core/features/watch/availability.ts';
+import { formatUncheckedStandby } from '../../../core/evidence/verdict/format.ts';
+import { judgeHealthPage } from '../../../core/evidence/verdict/standby.ts';
+import { hasUrlEverPassed } from '../../../core/evidence/placement-history.ts';
+import { findHomeNotLostHold } from '../../../core/watch/armed/decide.ts';
+import { evaluateAvailability } from '../../../core/watch/availability.ts';
 import { assessMove } from '../../../core/plan/assessment/assess-move.ts';
 import { proposeMethodForTopology } from '../../../core/plan/assessment/proposal.ts';
 import { isClosed } from '../../../core/plan/health/closed.ts';

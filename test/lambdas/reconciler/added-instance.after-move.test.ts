@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { PlannedInstance } from '../../../core/data/added-instance.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
+import type { Note } from '../../../core/events/notes.ts';
 import { addInstanceAfterMove } from '../../../lambdas/reconciler/added-instance.ts';
 import { createGuard, type Guard } from '../../../lambdas/steps/guard.ts';
 import { eventAt, OPERATION_ID, STANDBY } from '../../core/fixture.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { EventData } from '../../../core/engine/ledger/ledger.ts';
+import type { EventData } from '../../../core/events/events.ts';
 import { describeGuardRefusal } from '../../../core/reconciler/divergence.ts';
 import { findDueScaleIn } from '../../../core/reconciler/due.ts';
 import { endBake } from '../../../lambdas/reconciler/adjust.ts';

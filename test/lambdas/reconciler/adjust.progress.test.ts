@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Adjustments } from '../../../core/aws/changes.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { getRegionPlacement } from '../../../core/plan/placement/placement.ts';
-import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { endBake, restoreHome, restoreHomeAfter, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
 import { close } from '../../../lambdas/steps/close/step.ts';
 import type { Guard } from '../../../lambdas/steps/guard.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { OwnStepEvent } from '../../../core/aws/changes.ts';
-import type { StepId } from '../../../core/engine/runner/steps.ts';
-import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
+import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { restoreHome, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
 import { capacityAct, PUT_FLAG, parseResource } from '../../core/acts.ts';
 import { buildTerms, HOME, STANDBY } from '../../core/fixture.ts';

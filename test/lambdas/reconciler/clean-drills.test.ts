@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { cleanUpDrills } from '../../../lambdas/reconciler/clean-drills.ts';
 import { notAdjusted, parseResource } from '../../core/acts.ts';
 import { eventAt, getShop } from '../../core/fixture.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { FenceState } from '../../../core/engine/fence/observation.ts';
+import type { FenceState } from '../../../core/events/fence.ts';
 import { enforceFence } from '../../../lambdas/reconciler/enforce-fence.ts';
 import { FAILOVER } from '../../core/acts.ts';
 import {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { EventType } from '../../../core/engine/ledger/ledger.ts';
+import type { EventType } from '../../../core/events/events.ts';
 import { enforceFence } from '../../../lambdas/reconciler/enforce-fence.ts';
 import { eventAt, getShop, HOME, HOME_CLUSTER, STANDBY_CLUSTER } from '../../core/fixture.ts';
 import { AT_HOME, AWAY, type WorkloadScene, withWorkers } from '../../core/placed.ts';

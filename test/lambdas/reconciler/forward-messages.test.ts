@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { JobsNote } from '../../../core/engine/runner/notes.ts';
-import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import type { JobsNote } from '../../../core/events/notes.ts';
+import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { forwardMessages } from '../../../lambdas/reconciler/forward-messages.ts';
 import { AwsError, type Call } from '../../../simulator/aws/service.ts';
 import type { Queue } from '../../../simulator/aws/services/sqs/queue.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { loadOperation } from '../../../lambdas/engine/ledger.ts';
-import type { MinutelyRunDependencies } from '../../../lambdas/engine/recent-operations.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { loadOperation } from '../../../lambdas/ledger/ledger.ts';
+import type { MinutelyRunDependencies } from '../../../lambdas/ledger/recent-operations.ts';
 import { isInFlight, recordInFlightCount } from '../../../lambdas/reconciler/in-flight.ts';
 import { buildPlanAndFacts, listRequestEvents, OPERATION_ID, timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger } from '../memory-ledger.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatNoReturnCause } from '../../../core/engine/format/acts.ts';
+import { formatNoReturnCause } from '../../../core/wording/acts.ts';
 import { decideLockAction, formatDeadExecution } from '../../../lambdas/reconciler/locks.ts';
 import { foldEvents, listRequestEvents } from '../../core/fixture.ts';
 import {

@@ -1,6 +1,6 @@
 import type { FailedAdjustment } from '../../../core/aws/changes.ts';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { capacityAct, FAILOVER, parseResource } from '../../core/acts.ts';
 import {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import { listPageFailureLines } from '../../../core/slack/messages/page-failure.ts';
-import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { pageWaitingMove } from '../../../lambdas/reconciler/page-waiting-move.ts';
 import { eventAt, HOME, OPERATION_ID, timeAt } from '../../core/fixture.ts';
 import { type FakeAwsAnswer, fakeAws, listInputs, serverError } from '../aws.ts';

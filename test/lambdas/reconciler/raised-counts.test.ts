@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { endBake, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { describeGuardRefusal, findWorkersToStop } from '../../../core/reconciler/divergence.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
-import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
+import { recordPlacement } from '../../../lambdas/evidence/placement-history.ts';
 import { reconcileIntent } from '../../../lambdas/reconciler/reconcile-intent.ts';
 import { parseResource } from '../../core/acts.ts';
 import { buildPlanAndFacts, castVote, eventAt, HOME, STANDBY, timeAt } from '../../core/fixture.ts';

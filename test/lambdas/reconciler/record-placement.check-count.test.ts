@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/health/checks.ts';
 import { chooseCheckCount } from '../../../lambdas/reconciler/record-placement.ts';
 import { eventAt, HOME, timeAt } from '../../core/fixture.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { NO_CREDENTIALS_CODE, NO_RESOURCES_CODE, unknown } from '../../../core/base/observed.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
 import { getRegionPlacement, type Placement } from '../../../core/plan/placement/placement.ts';
 import { listRegionProbes, summarizeUsers } from '../../../core/plan/placement/users.ts';

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { preserveRescueSnapshot } from '../../../lambdas/reconciler/rescue-snapshot.ts';
 import { eventAt, HOME, STANDBY } from '../../core/fixture.ts';
 import { clientError, fakeAws, listInputs, timeoutError } from '../aws.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { Ledger } from '../../../lambdas/engine/ledger.ts';
+import type { LedgerRecord, NewEvent } from '../../../core/events/events.ts';
+import type { Ledger } from '../../../lambdas/ledger/ledger.ts';
 import { areFailuresRecorded, recordRollback } from '../../../lambdas/reconciler/rollback-log.ts';
 import { notAdjusted } from '../../core/acts.ts';
 

@@ -1,10 +1,10 @@
 import type { Stream } from '../../../core/base/streams.ts';
-import type { EventType, NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { EventType, NewEvent } from '../../../core/events/events.ts';
 import {
   type ApplicationHistory,
   loadRecentOperations,
   type ReconcilerDependencies,
-} from '../../../lambdas/engine/recent-operations.ts';
+} from '../../../lambdas/ledger/recent-operations.ts';
 import { createGuard, type Guard } from '../../../lambdas/steps/guard.ts';
 import {
   abortsOf,

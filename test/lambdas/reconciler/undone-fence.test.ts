@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
-import { decideFence } from '../../../core/engine/fence/decide.ts';
+import { decideFence } from '../../../core/operation/fence/decide.ts';
 import { describeUndoneFence, rememberFenceChange } from '../../../lambdas/reconciler/undone-fence.ts';
 import { approvedOperation, buildPlanAndFacts, getShop, observedService } from '../../core/fixture.ts';
 import { stepActing } from '../steps/fixture.ts';

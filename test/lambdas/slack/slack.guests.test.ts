@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseSlackAccount } from '../../../core/base/slack-account.ts';
-import { postToChannelOrApprovers } from '../../../lambdas/features/watch/notify.ts';
+import { postToChannelOrApprovers } from '../../../lambdas/watch/notify.ts';
 import type { Slack } from '../../../lambdas/slack/slack.ts';
 import { buildTestConfig } from '../../core/fixture.ts';
 

@@ -3,10 +3,10 @@ import { listIdentities } from '../../../core/base/people.ts';
 import { err } from '../../../core/base/result.ts';
 import { READINESS_RUNS_KEY } from '../../../core/base/streams.ts';
 import { canStillVote, type RecordedVoters } from '../../../core/base/voters.ts';
-import { observeVoters } from '../../../lambdas/features/readiness/voters.ts';
+import { observeVoters } from '../../../lambdas/readiness/voters.ts';
 import { checkTerminalAccounts, listTerminalMembers } from '../../../lambdas/slack/terminal-access.ts';
 import { buildTestConfig, timeAt } from '../../core/fixture.ts';
-import { createDirectory, type DirectoryChanges } from '../features/readiness/directory.ts';
+import { createDirectory, type DirectoryChanges } from '../readiness/directory.ts';
 import { createMemoryLedger } from '../memory-ledger.ts';
 
 const GROUP = 'S0APPROVERS';

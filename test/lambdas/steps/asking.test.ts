@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { EventType } from '../../../core/engine/ledger/ledger.ts';
-import type { StepResult } from '../../../core/engine/runner/protocol.ts';
+import type { EventType } from '../../../core/events/events.ts';
+import type { StepResult } from '../../../core/runner/protocol.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
+import { requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { close, getCloseOutcome } from '../../../lambdas/steps/close/step.ts';
 import { confirm } from '../../../lambdas/steps/confirm/step.ts';
 import { readApproval } from '../../../lambdas/steps/read-approval/step.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import { findCapacityGap } from '../../../lambdas/steps/capacity-change.ts';
 import { observeStandbyServices, setStandbyCapacity } from '../../../lambdas/steps/prewarm/step.ts';
 import { scaleTest } from '../../../lambdas/steps/scale-test/step.ts';

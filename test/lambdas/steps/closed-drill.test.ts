@@ -1,7 +1,7 @@
 import { ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../lambdas/runner/step.ts';
 import { healthChecks } from '../../../lambdas/steps/health-checks/step.ts';
 import { smokeTests } from '../../../lambdas/steps/smoke-tests/step.ts';
 import { getShop } from '../../core/fixture.ts';

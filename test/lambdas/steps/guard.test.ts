@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { GuardedChange } from '../../../core/steps/guard.ts';
 import { createGuard } from '../../../lambdas/steps/guard.ts';
 import { buildTestConfig, HOME, listRequestEvents, OPERATION_ID, STANDBY, timeAt } from '../../core/fixture.ts';

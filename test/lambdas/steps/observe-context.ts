@@ -1,6 +1,6 @@
-import type { NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { StepId } from '../../../core/engine/runner/steps.ts';
-import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
+import type { StepContext } from '../../../lambdas/runner/step.ts';
 import { OPERATION_ID, timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
 import { buildStepContext } from './fixture.ts';

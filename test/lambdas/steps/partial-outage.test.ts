@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { getStall_s } from '../../../core/engine/runner/stall.ts';
+import { getStall_s } from '../../../core/operation/stall.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import type { PlanWithFacts } from '../../../core/plan/plan.ts';
 import { isOpenForUsers, shouldFenceSpareUsers } from '../../../core/steps/fence/stranded-users.ts';
 import { assessBeforeChange } from '../../../core/steps/preflight/gate-assessment.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
-import type { Step } from '../../../lambdas/engine/runner/step.ts';
+import type { Step } from '../../../lambdas/runner/step.ts';
 import { findObjection } from '../../../lambdas/steps/gate/objection.ts';
 import { withGate } from '../../../lambdas/steps/gate/with-gate.ts';
 import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
+import { getCurrentRound } from '../../../core/operation/operation.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { formatReplanRefusal, planRepeatedRound } from '../../../lambdas/steps/plan-again.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';

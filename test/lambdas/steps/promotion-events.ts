@@ -1,7 +1,7 @@
 import type { Act } from '../../../core/aws/acts.ts';
-import type { Note } from '../../../core/engine/runner/notes.ts';
+import type { Note } from '../../../core/events/notes.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
-import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../lambdas/runner/step.ts';
 import { approvedOperation, buildTerms, buildTestConfig, eventAt, getShop, timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';
 import { stepActing } from './fixture.ts';

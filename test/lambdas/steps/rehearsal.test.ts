@@ -4,7 +4,7 @@ import type { DrillStepCheck } from '../../../core/base/check-results.ts';
 import type { DrillConfig } from '../../../core/base/config/drill.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { planDrill } from '../../../core/plan/drill.ts';
-import type { Decision } from '../../../lambdas/engine/runner/step.ts';
+import type { Decision } from '../../../lambdas/runner/step.ts';
 import { checkStore } from '../../../lambdas/steps/check-stores.ts';
 import { evaluateHealthResponses } from '../../../lambdas/steps/health-checks/step.ts';
 import { computeCapacityShare, decideScaleTest } from '../../../lambdas/steps/scale-test/step.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Change } from '../../../core/aws/changes.ts';
 import type { NameSwitch } from '../../../core/drivers/route53-name.ts';
-import { findDialsBeforePromote } from '../../../core/engine/rotation.ts';
-import { type DesiredSetting, planHomeRestore, planRollback } from '../../../core/engine/undo.ts';
+import { findDialsBeforePromote } from '../../../core/operation/rotation.ts';
+import { type DesiredSetting, planHomeRestore, planRollback } from '../../../core/operation/undo.ts';
 import { applySettings } from '../../../lambdas/steps/rollback.ts';
 import { END_OPERATION, parseResource } from '../../core/acts.ts';
 import { HOME, STANDBY } from '../../core/fixture.ts';

@@ -1,7 +1,7 @@
 import { ECSClient } from '@aws-sdk/client-ecs';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Change, OwnStepEvent } from '../../../core/aws/changes.ts';
-import { type DesiredSetting, findRestoreTarget } from '../../../core/engine/undo.ts';
+import { type DesiredSetting, findRestoreTarget } from '../../../core/operation/undo.ts';
 import type { GuardedChange, GuardRefusal } from '../../../core/steps/guard.ts';
 import type { Guard } from '../../../lambdas/steps/guard.ts';
 import { applySettings, type DeleteInstance } from '../../../lambdas/steps/rollback.ts';

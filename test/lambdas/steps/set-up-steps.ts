@@ -1,7 +1,7 @@
-import type { EventType, NewEvent } from '../../../core/engine/ledger/ledger.ts';
-import type { StepInput, StepResult } from '../../../core/engine/runner/protocol.ts';
+import type { EventType, NewEvent } from '../../../core/events/events.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
-import type { PagingDependencies } from '../../../lambdas/engine/page.ts';
+import type { PagingDependencies } from '../../../lambdas/runner/paging.ts';
 import { buildTestConfig, type eventAt, OPERATION_ID, timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../memory-ledger.ts';
 import { observer } from '../stub-placement.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Plan } from '../../../core/plan/plan.ts';
-import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
+import type { StepDependencies } from '../../../lambdas/runner/dependencies.ts';
+import { requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { report } from '../../../lambdas/steps/report/step.ts';
 import { loadStaleHomeHistory } from '../../../lambdas/steps/stale-home.ts';
 import { FAILOVER } from '../../core/acts.ts';

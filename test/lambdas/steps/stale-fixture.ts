@@ -1,10 +1,10 @@
 import type { SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import type { DatabaseDeletion, Rebuild } from '../../../core/data/rebuild.ts';
-import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
-import type { StepId } from '../../../core/engine/runner/steps.ts';
+import type { ApprovalRound } from '../../../core/operation/folds/rounds.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import type { ClusterDetails } from '../../../lambdas/data/database-client.ts';
-import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../lambdas/runner/step.ts';
 import * as core from '../../core/fixture.ts';
 import { type FakeAwsAnswer, type FakeAwsCall, fakeAws } from '../aws.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';

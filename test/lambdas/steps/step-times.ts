@@ -1,4 +1,4 @@
-import type { StepId } from '../../../core/engine/runner/steps.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { eventAt, HOME } from '../../core/fixture.ts';
 
 export const started = (step: StepId, seconds: number) =>

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { type FlowNode, flattenSteps } from '../../../core/operations/flow.ts';
-import { OPERATION_DEFINITIONS } from '../../../core/operations/registry.ts';
+import { type FlowNode, flattenSteps } from '../../../core/flows/flow.ts';
+import { OPERATION_DEFINITIONS } from '../../../core/flows/registry.ts';
 import { findServiceStartStep } from '../../../core/plan/capacity/capacity-calls.ts';
-import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../lambdas/runner/step.ts';
 import { decideFenceStep, fence } from '../../../lambdas/steps/fence/step.ts';
 import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';
 import { switchWorkers } from '../../../lambdas/steps/switch-workers/step.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../lambdas/runner/step.ts';
 import { decideIfWriterMovedBack, listWriterMovedEvents } from '../../../lambdas/steps/writer-moved-back.ts';
 import { eventAt, observedDatabase } from '../../core/fixture.ts';
 import { textContaining } from '../../core/text-containing.ts';

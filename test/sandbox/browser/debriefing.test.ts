@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ApprovalRound } from '../../../core/engine/folds/rounds.ts';
+import type { ApprovalRound } from '../../../core/operation/folds/rounds.ts';
 import { describeEnd, measureApprovals_s } from '../../../sandbox/browser/debriefing.ts';
 
 type Outcome = NonNullable<ApprovalRound['decision']>['outcome'];

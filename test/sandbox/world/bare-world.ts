@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../../core/base/kinds.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { createWorld, type World } from '../../../sandbox/world/world.ts';

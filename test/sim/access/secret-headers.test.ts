@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/flows/functions.ts';
 import { createDeploymentTarget } from '../../../infra/deployment-target.ts';
 import { ARN_STAND_INS } from '../../../infra/grants/muster-resources.ts';
 import { allowReadSecretHeaders } from '../../../infra/grants/secret-headers.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { listRecordedPlacements } from '../../../core/engine/watch/placement-history.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import { listRecordedPlacements } from '../../../core/evidence/placement-history.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { sendForm } from '../../../client/connection.ts';
-import { TEST_PAGE_FORM } from '../../../core/features/test-page/test-page.ts';
+import { TEST_PAGE_FORM } from '../../../core/watch/test-page/test-page.ts';
 import { HOME } from '../../../sandbox/rehearsal/actions.ts';
 import { messageFaults } from '../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import { refusePages } from '../../../sandbox/world/refused-pages.ts';

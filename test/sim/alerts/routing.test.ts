@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StepId } from '../../../core/engine/runner/steps.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { breakPath } from '../../../sandbox/watch/losses.ts';
 import { buildShape } from '../stories/shape.ts';

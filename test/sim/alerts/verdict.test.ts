@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { LedgerEvent } from '../../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../../core/events/events.ts';
 import { ANA, HOME, promoteByTwo, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { apisFailInPart } from '../../../sandbox/rehearsal/scenarios/verdict.ts';

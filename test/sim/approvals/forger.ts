@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { isJsonBody } from '../../../core/slack/events.ts';
-import { createOperationId } from '../../../lambdas/engine/operation-id.ts';
+import { createOperationId } from '../../../lambdas/ledger/operation-id.ts';
 import { encodeCommandForm, encodeSubmissionForm } from '../../../lambdas/slack/encode-requests.ts';
 import { eventBody } from '../../../simulator/slack/events.ts';
 import { fieldsOf } from '../../../simulator/slack/inputs.ts';

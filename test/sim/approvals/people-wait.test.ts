@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { homeRegionLost, planned } from '../../../sandbox/rehearsal/scenarios/basic.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { rehearseOrThrow } from '../rehearsed.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../../cli/artifacts.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { ANA } from '../../../sandbox/rehearsal/actions.ts';
 import type { RehearsalResult } from '../../../sandbox/rehearsal/result.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
@@ -65,7 +65,7 @@ test('approvers are paged 3 and 7 minutes after an unanswered request', async ()
   expect(pages).toHaveLength(after.length);
   for (const [index, [round, due]] of after.entries()) {
     const late = minutes(round.askedAt, pages[index] ?? 0) - due;
-    // Two tokens of 30 s may pass before the ledger is read (core/engine/runner/waiting.ts), and then some calls.
+    // Two tokens of 30 s may pass before the ledger is read (core/operation/waiting.ts), and then some calls.
     expect(late).toBeGreaterThanOrEqual(0);
     expect(late).toBeLessThan(1.2);
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { EventData } from '../../../core/engine/ledger/ledger.ts';
+import type { EventData } from '../../../core/events/events.ts';
 import { forgeEvent, forgeVote } from '../../../sandbox/rehearsal/scenarios/people.ts';
-import { FAULTS } from '../engine/passing-faults.ts';
+import { FAULTS } from '../runner/passing-faults.ts';
 import { buildShape } from '../stories/shape.ts';
 import { tellStory } from '../stories/story.ts';
 

@@ -1,6 +1,6 @@
 import type { LoadedDeployment } from '../../../cli/artifacts.ts';
 import { getHostToResolve } from '../../../core/aws/alias.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { firstServedWrite } from '../../../sandbox/application/user.ts';
 import type { Allowance } from '../../../sandbox/rehearsal/invariants/rule.ts';
 import { capacityIsUp } from '../../../sandbox/rehearsal/measure.ts';

@@ -4,14 +4,14 @@ import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import type { CheckContext } from '../../../core/checks/check.ts';
 import { createCachedReader } from '../../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../../lambdas/checks/sdk-reader.ts';
-import { observeVoters } from '../../../lambdas/features/readiness/voters.ts';
+import { observeVoters } from '../../../lambdas/readiness/voters.ts';
 import { asGroup, changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { ANA, clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
 import { freezeDeeply } from '../../freeze.ts';
-import { createDirectory, type DirectoryChanges } from '../../lambdas/features/readiness/directory.ts';
+import { createDirectory, type DirectoryChanges } from '../../lambdas/readiness/directory.ts';
 import { createBareWorld, HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 
 type Change = (config: Config) => Config;

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
 import type { ReadFailureKind } from '../../../core/checks/finding-ids.ts';
-import { EMPTY_READINESS, type Readiness } from '../../../core/engine/readiness.ts';
-import { findHoldingFinding } from '../../../core/features/armed/holding-findings.ts';
-import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
-import { applyCheckResults } from '../../../core/features/readiness/ready.ts';
+import { EMPTY_READINESS, type Readiness } from '../../../core/events/readiness.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
+import { applyCheckResults } from '../../../core/readiness/ready.ts';
 import { runHomeChecks } from '../../../core/plan/home-checks.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { buildFleet } from '../../../bench/fleet.ts';
 import { listApprovers } from '../../../core/base/people.ts';
-import { EMPTY_READINESS, type Readiness } from '../../../core/engine/readiness.ts';
-import { findDisarmingFinding } from '../../../core/features/armed/holding-findings.ts';
+import { EMPTY_READINESS, type Readiness } from '../../../core/events/readiness.ts';
+import { findDisarmingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { ANA, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { typeCommand } from '../requests.ts';
 import { buildShape } from '../stories/shape.ts';

@@ -7,12 +7,12 @@ import {
   type ReadinessCheckId,
 } from '../../../core/base/readiness-ids.ts';
 import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
-import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
-import { judgeReadiness } from '../../../core/engine/verdict/verdict.ts';
-import { explainStandingHold } from '../../../core/features/armed/decide.ts';
-import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
-import { formatReadiness } from '../../../core/features/readiness/readiness-message.ts';
-import { applyCheckResults, runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
+import { judgeReadiness } from '../../../core/evidence/verdict/verdict.ts';
+import { explainStandingHold } from '../../../core/watch/armed/decide.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
+import { formatReadiness } from '../../../core/readiness/readiness-message.ts';
+import { applyCheckResults, runReadinessChecks } from '../../../core/readiness/ready.ts';
 import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { sharedLoadBalancer } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';

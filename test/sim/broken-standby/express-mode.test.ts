@@ -1,7 +1,7 @@
 import type { Service } from '@aws-sdk/client-ecs';
 import { expect, test } from 'vitest';
 import { hasPassed, listNotChecked } from '../../../core/checks/check.ts';
-import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type Account, checkAccount } from './account.ts';
 

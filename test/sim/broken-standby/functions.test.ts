@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type CheckContext, listNotChecked, type ReadAws } from '../../../core/checks/check.ts';
-import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
-import { runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
+import { runReadinessChecks } from '../../../core/readiness/ready.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { checkAccount } from './account.ts';
 import { addMapping, changeFunctions, MAPPING_ID, ON_LAMBDA } from './functions.ts';

@@ -4,8 +4,8 @@ import { judgeApplications } from '../../../cli/doctor/verdicts.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import { listNotChecked } from '../../../core/checks/check.ts';
-import { findGaps } from '../../../core/features/readiness/checks.ts';
-import { runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { findGaps } from '../../../core/readiness/checks.ts';
+import { runReadinessChecks } from '../../../core/readiness/ready.ts';
 import { type AccountSetup, checkAccount, EC2, REPLICA } from './account.ts';
 
 const toChecks = (...ids: ReadinessCheckId[]) => ids.map((id) => ({ id, title: '', why: '', run: async () => [] }));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import type { CheckContext } from '../../../core/checks/check.ts';
-import { runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { runReadinessChecks } from '../../../core/readiness/ready.ts';
 import { sharedLoadBalancer } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { type AccountSetup, checkAccount, EC2 } from './account.ts';

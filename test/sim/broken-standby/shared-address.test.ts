@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
-import { databaseNamesCheck } from '../../../core/features/readiness/checks/database-names.ts';
+import { databaseNamesCheck } from '../../../core/readiness/checks/database-names.ts';
 import { withDatabaseName, withFunctionSwitch } from '../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type Account, type AccountSetup, checkAccount, REPLICA, withShopChange } from './account.ts';

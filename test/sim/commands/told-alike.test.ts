@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { getStepTitle } from '../../../core/engine/format/text.ts';
+import { getStepTitle } from '../../../core/wording/text.ts';
 import { offers } from '../../../sandbox/rehearsal/seen.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { renderMessage } from '../../../simulator/slack/render.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { deployStandIns } from '../../../sandbox/world/count-drivers.ts';
 import { formatObeyingCode } from '../../../sandbox/world/stand-in-code.ts';
 import { buildShape } from '../stories/shape.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseOperationKind } from '../../../core/base/kinds.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { formatPlanLines } from '../../../core/slack/messages/plan-lines.ts';
 import { sharedLoadBalancer, withNeighbour } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
 import { FENCE_RUNS } from '../expected-runs.ts';

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { Change } from '../../../core/aws/changes.ts';
 import type { WorkerConfig } from '../../../core/base/config/schema.ts';
 import { isSameResource } from '../../../core/base/resources.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { workerFunction } from '../../../sandbox/world/seed-workers.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { WORKER_RUNS } from '../expected-runs.ts';

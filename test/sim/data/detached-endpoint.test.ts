@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { toEvents } from '../../../core/engine/ledger/ledger.ts';
-import { listRecordedPlacements } from '../../../core/engine/watch/placement-history.ts';
+import { toEvents } from '../../../core/events/events.ts';
+import { listRecordedPlacements } from '../../../core/evidence/placement-history.ts';
 import { summarizeUsers } from '../../../core/plan/placement/users.ts';
 import { promoteByTwo, STANDBY, watchFor } from '../../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';

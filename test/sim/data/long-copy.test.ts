@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { findNoSkipReason } from '../../../core/engine/folds/steps.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findNoSkipReason } from '../../../core/operation/folds/steps.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { OWN_STEPS, withSteps } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
 import { atTerminal } from '../../../sandbox/rehearsal/scenarios/without-slack.ts';
 import { sampleLoad } from '../../../sandbox/world/capacity.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

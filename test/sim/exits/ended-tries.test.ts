@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { canOfferAbort } from '../../../core/engine/approvals/open-choices.ts';
-import { findStoppedCall } from '../../../core/engine/runner/stopped-call.ts';
+import { canOfferAbort } from '../../../core/approvals/open-choices.ts';
+import { findStoppedCall } from '../../../core/operation/stopped-call.ts';
 import { failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 import {

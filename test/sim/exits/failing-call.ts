@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { MINUTE_MS, type Trouble } from '../../../sandbox/explorer/stage.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import type { FaultOf } from '../../../simulator/aws/latency.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findStoppedCall } from '../../../core/engine/runner/stopped-call.ts';
+import { findStoppedCall } from '../../../core/operation/stopped-call.ts';
 import { getReplicatedUntil } from '../../../core/plan/loss.ts';
 import { failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';

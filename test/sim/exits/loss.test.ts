@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { failApi } from '../../../sandbox/explorer/faults/faults.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';

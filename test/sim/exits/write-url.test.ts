@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isApprovedByMuster } from '../../../core/engine/approvals/armed.ts';
+import { isApprovedByMuster } from '../../../core/operation/armed.ts';
 import { breakWriteUrl } from '../../../sandbox/explorer/faults/write-faults.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';

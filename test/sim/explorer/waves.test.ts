@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
-import { findStageAskedAt } from '../../../core/engine/groups/wave-stages.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findStageAskedAt } from '../../../core/operation/groups/wave-stages.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { playRun } from '../../../sandbox/explorer/play.ts';
 import { parseRun } from '../../../sandbox/explorer/run.ts';
 

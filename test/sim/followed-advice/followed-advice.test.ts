@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { SIDES } from '../../../core/base/side.ts';
-import type { ReadinessFinding } from '../../../core/engine/readiness.ts';
+import type { ReadinessFinding } from '../../../core/events/readiness.ts';
 import { ended, failbackByTwo, lastOf } from '../../../sandbox/rehearsal/scenarios/failback.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';

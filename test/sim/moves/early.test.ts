@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { EARLY_RUNS } from '../expected-runs.ts';
 import { countCalls, getCapacity, playRows, type Run } from '../runs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepId } from '../../../core/engine/runner/steps.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import {
   ANA,

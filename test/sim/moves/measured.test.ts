@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { getTotalOutage_s } from '../../../core/engine/report.ts';
+import { getTotalOutage_s } from '../../../core/events/report.ts';
 import { formatMeasuredDowntime } from '../../../core/slack/messages/measured.ts';
 import { outage as outageOfUsers } from '../../../sandbox/application/user.ts';
 import { playListedScenario } from '../runs.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Side } from '../../../core/base/side.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { PageFault } from '../../../sandbox/application/pages.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { approveEach } from '../exits/steps.ts';

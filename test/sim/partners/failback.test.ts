@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
+import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
 import { buildTwoDatabases, buildTwoUsers, HOME, OWNER, playPartners, STANDBY } from './partners.ts';
 
 test('failbacks that are requested one after the other move together', () =>

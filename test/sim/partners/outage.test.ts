@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findSeparation } from '../../../core/engine/groups/partner-wait.ts';
+import { findSeparation } from '../../../core/operation/groups/partner-wait.ts';
 import { buildTwoDatabases, buildTwoUsers, HOME, playPartners, STANDBY } from './partners.ts';
 
 const QUESTION = `Users fail while shop waits for blog, which shares a database and is not ready. Without it, writes may fail in ${STANDBY} too`;

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
-import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import { getComputeKind } from '../../../sandbox/world/kinds/compute.ts';

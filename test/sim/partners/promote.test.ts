@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findPartnerWait } from '../../../core/engine/groups/partner-wait.ts';
+import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
 import { STORES } from '../../../sandbox/explorer/settings/setting-values.ts';
 import { Stage } from '../../../sandbox/explorer/stage.ts';
 import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';

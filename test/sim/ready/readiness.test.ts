@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import type { ReadinessFinding } from '../../../core/engine/readiness.ts';
+import type { ReadinessFinding } from '../../../core/events/readiness.ts';
 import { ANA, approve, askInDialog, BO, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { hasField, isChecking, offers } from '../../../sandbox/rehearsal/seen.ts';
 import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';

@@ -3,7 +3,7 @@ import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { splitByEntrance } from '../../../core/base/config/entrances.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { requireZone } from '../../../core/base/config/traffic-zone.ts';
-import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../../core/runbook/runbook.ts';
 import { recordsOf } from '../../../sandbox/rehearsal/led.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';

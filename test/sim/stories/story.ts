@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { loadWithDirectTransport } from '../../../cli/rehearse/explore-pool.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { followDetach, People } from '../../../sandbox/explorer/people/people.ts';
 import { type Failure, watchRules } from '../../../sandbox/explorer/rules/judge.ts';
 import { buildSeedChanges, prepareWorld, type Setup } from '../../../sandbox/explorer/settings/settings.ts';

@@ -5,7 +5,7 @@ import { loadArtifacts } from '../../../cli/artifacts.ts';
 import type { AskFlag } from '../../../core/aws/flag-answer.ts';
 import { withRecordTarget } from '../../../core/aws/record-moves.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../../core/operations/functions.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../../core/flows/functions.ts';
 import { buildFailoverPairSets, diffRecordSets } from '../../../core/traffic/stop/pair.ts';
 import { outage } from '../../../sandbox/application/user.ts';
 import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
+import { renderRunbook } from '../../../core/runbook/runbook.ts';
 import { findLastMove } from '../../../core/steps/switch-traffic/moved.ts';
 import { ANA, HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';

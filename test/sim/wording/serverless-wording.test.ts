@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { buildReportSections } from '../../../core/features/report/sections.ts';
+import { buildReportSections } from '../../../core/report/sections.ts';
 import { readOperationReport } from '../../../sandbox/rehearsal/operation-report.ts';
 import { parseConfigOrThrow } from '../small-file.ts';
 import { type Story, tellStory } from '../stories/story.ts';

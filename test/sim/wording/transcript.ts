@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { replaceSlackDatesWithUtc } from '../../../core/engine/format/text.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
-import { buildReportSections, type ReportSection } from '../../../core/features/report/sections.ts';
-import { formatReportSummary } from '../../../core/features/report/summary-message.ts';
+import { replaceSlackDatesWithUtc } from '../../../core/wording/text.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { buildReportSections, type ReportSection } from '../../../core/report/sections.ts';
+import { formatReportSummary } from '../../../core/report/summary-message.ts';
 import { DETAILS_ACTION } from '../../../core/slack/messages/end-summary.ts';
 import { runningOperation } from '../../../sandbox/rehearsal/actions.ts';
 import { readOperationReport } from '../../../sandbox/rehearsal/operation-report.ts';

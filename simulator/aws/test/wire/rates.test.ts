@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { getMinPollInterval_s, roundUpToPowerOfTwo } from '../../../../core/engine/runner/pace.ts';
+import { getMinPollInterval_s, roundUpToPowerOfTwo } from '../../../../core/runner/pace.ts';
 import type { Clock } from '../../../clock.ts';
 import { seeded } from '../../../random.ts';
 import { Rates } from '../../rates.ts';

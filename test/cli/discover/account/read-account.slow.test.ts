@@ -9,7 +9,7 @@ import { createDoctorReader } from '../../../../cli/doctor/checks.ts';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import { runCheck } from '../../../../core/checks/run.ts';
 import { parseConfig } from '../../../../core/config/parse.ts';
-import { listReadinessChecks } from '../../../../core/features/readiness/checks.ts';
+import { listReadinessChecks } from '../../../../core/readiness/checks.ts';
 import { AwsError, type Operation, type Service } from '../../../../simulator/aws/service.ts';
 import { formatShape, type ShapeWord } from '../../../sim/stories/shape.ts';
 import { ANSWERS } from '../../terraform-shapes.ts';

@@ -4,9 +4,9 @@ import { type ReadAws, ReadError } from '../../../../core/checks/check.ts';
 import { EKS_CHECKS } from '../../../../core/compute/eks/checks.ts';
 import { DeploymentSchema } from '../../../../core/compute/eks/objects.ts';
 import { describeWorkload } from '../../../../core/compute/eks/workload.ts';
-import { EMPTY_READINESS } from '../../../../core/engine/readiness.ts';
-import { findHoldingFinding } from '../../../../core/features/armed/holding-findings.ts';
-import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
+import { EMPTY_READINESS } from '../../../../core/events/readiness.ts';
+import { findHoldingFinding } from '../../../../core/watch/armed/holding-findings.ts';
+import { applyCheckResults } from '../../../../core/readiness/ready.ts';
 import { buildShape } from '../../../sim/stories/shape.ts';
 import { timeAt } from '../../fixture.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { AuroraConfig } from '../../../../core/data/aurora-global/config.ts';
 import { createAuroraRules } from '../../../../core/data/aurora-global/rules.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
 import { computeCurrentLossBound_s, estimateForcedLoss_s } from '../../../../core/plan/loss.ts';
 import { getProvenReplicatedUntil } from '../../../../core/steps/promote-database/loss-at-call.ts';

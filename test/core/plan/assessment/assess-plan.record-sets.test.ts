@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import { quoteFirstSentence } from '../../../../core/engine/format/text.ts';
+import { quoteFirstSentence } from '../../../../core/wording/text.ts';
 import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
 import { buildTestConfig, buildTopology, getShop } from '../../fixture.ts';
 import { textContaining } from '../../text-containing.ts';

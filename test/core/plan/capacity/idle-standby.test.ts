@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
-import { renderNextButtons } from '../../../../core/features/status/buttons.ts';
-import { buildAvailabilityChange } from '../../../../core/features/watch/availability.ts';
-import { formatHeadline } from '../../../../core/features/watch/watch-message.ts';
+import { renderNextButtons } from '../../../../core/status/buttons.ts';
+import { buildAvailabilityChange } from '../../../../core/watch/availability.ts';
+import { formatHeadline } from '../../../../core/watch/watch-message.ts';
 import { describeIdleStandby } from '../../../../core/plan/capacity/idle-standby.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { buildTestConfig, getShop } from '../../fixture.ts';

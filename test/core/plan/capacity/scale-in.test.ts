@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { known } from '../../../../core/base/observed.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { toScaleInFacts } from '../../../../core/plan/capacity/scale-in.ts';
 import { listScaleInToDos } from '../../../../core/slack/messages/step-to-dos.ts';
 import { buildTopology, getShop, HOME, observedService } from '../../fixture.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
-import { judgeHealthPage } from '../../../../core/engine/verdict/standby.ts';
+import { judgeHealthPage } from '../../../../core/evidence/verdict/standby.ts';
 import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import type { HealthAnswer } from '../../../../core/plan/health/health-answer.ts';

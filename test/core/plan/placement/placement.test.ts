@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { toUserClaims } from '../../../../core/engine/claims.ts';
+import { toUserClaims } from '../../../../core/wording/claims.ts';
 import {
   createNextPlacementRecord,
   isPlacementCurrent,
   type RecordedPlacement,
   shouldRecordPlacement,
-} from '../../../../core/engine/watch/placement-history.ts';
+} from '../../../../core/evidence/placement-history.ts';
 import { CLOSED_CODE } from '../../../../core/plan/health/closed.ts';
 import { isRegionLost } from '../../../../core/plan/placement/placement.ts';
 import { formatWriteNote, summarizeUsers } from '../../../../core/plan/placement/users.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { isPromoteComplete } from '../../../../core/plan/placement/promoted.ts';
 import { findLastMove } from '../../../../core/steps/switch-traffic/moved.ts';
 import { buildTestConfig, buildTopology, getShop } from '../../fixture.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FailedAdjustment } from '../../../../core/aws/changes.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { evaluateHomeSamples, type Probe, toHomeFacts } from '../../../../core/plan/placement/home.ts';
 import { formatRetryEffect } from '../../../../core/slack/messages/choices.ts';
 import { formatDecisionLines, REQUEST_CUTS, type RequestCut } from '../../../../core/slack/messages/decision.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
-import { formatGroupEndLines } from '../../../../core/features/groups/end-lines.ts';
-import { renderReportMarkdown } from '../../../../core/features/report/markdown.ts';
-import { buildReport } from '../../../../core/features/report/report.ts';
-import { describeEnd } from '../../../../core/features/terminal/operation-screen.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
+import { formatGroupEndLines } from '../../../../core/groups/end-lines.ts';
+import { renderReportMarkdown } from '../../../../core/report/markdown.ts';
+import { buildReport } from '../../../../core/report/report.ts';
+import { describeEnd } from '../../../../core/terminal/operation-screen.ts';
 import { summarizeEnd } from '../../../../core/slack/messages/end-summary.ts';
 import { formatJobsLines } from '../../../../core/slack/messages/measured.ts';
 import { buildTestConfig, getShop, hashText } from '../../fixture.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../../../core/events/events.ts';
 import { formatFenceChange } from '../../../../core/slack/messages/fence-change.ts';
 import { HOME, timeAt } from '../../fixture.ts';
 

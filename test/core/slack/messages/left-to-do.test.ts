@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FollowUp } from '../../../../core/operations/follow-ups.ts';
+import type { FollowUp } from '../../../../core/flows/follow-ups.ts';
 import { formatDismissal, formatLeftToDo, sortFollowUps } from '../../../../core/slack/messages/left-to-do.ts';
 
 const left = { operation: 'promote-shop-1', region: 'us-east-1' };

@@ -9,8 +9,8 @@ import {
   SLACK_LIMITS,
   toFallbackMessage,
   truncateMrkdwn,
-} from '../../../../core/engine/format/block-kit.ts';
-import { formatStatusDetails } from '../../../../core/features/status/status-message.ts';
+} from '../../../../core/wording/block-kit.ts';
+import { formatStatusDetails } from '../../../../core/status/status-message.ts';
 import { renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderPlanModal, renderReasonModal } from '../../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';

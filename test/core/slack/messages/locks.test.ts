@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { unescapeMrkdwn } from '../../../../core/engine/format/block-kit.ts';
-import { listDeviations } from '../../../../core/features/report/report.ts';
+import { unescapeMrkdwn } from '../../../../core/wording/block-kit.ts';
+import { listDeviations } from '../../../../core/report/report.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderLockOverride } from '../../../../core/slack/messages/locks.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { getDeclineEffect } from '../../../../core/engine/approvals/rounds.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import { getDeclineEffect } from '../../../../core/approvals/rounds.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { renderReasonModal } from '../../../../core/slack/messages/modals.ts';
 import { stepDone } from '../../../lambdas/steps/fixture.ts';
 import { capacityAct, FAILOVER } from '../../acts.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import { formatNoAbortNotice } from '../../../../core/engine/format/text.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import { formatNoAbortNotice } from '../../../../core/wording/text.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { formatDecisionLines } from '../../../../core/slack/messages/decision.ts';

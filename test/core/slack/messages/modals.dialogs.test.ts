@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { checkSingleApprover } from '../../../../cli/doctor/approval-rules.ts';
 import { refuse } from '../../../../core/base/refusals.ts';
-import { createTerms } from '../../../../core/engine/approvals/terms.ts';
-import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../../core/engine/format/text.ts';
-import { describeSteps } from '../../../../core/operations/describe.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
+import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../../core/wording/text.ts';
+import { describeSteps } from '../../../../core/flows/describe.ts';
 import { formatSourceRegionDependencies } from '../../../../core/plan/assessment/needs.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';

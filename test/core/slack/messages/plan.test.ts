@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { refuse } from '../../../../core/base/refusals.ts';
 import { err, ok } from '../../../../core/base/result.ts';
-import { createTerms } from '../../../../core/engine/approvals/terms.ts';
-import type { PlanChoice } from '../../../../core/engine/ledger/ledger.ts';
-import { buildPlanData } from '../../../../core/features/status/plan.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
+import type { PlanChoice } from '../../../../core/events/events.ts';
+import { buildPlanData } from '../../../../core/status/plan.ts';
 import { formatPlanPreview, formatPlanRefusal } from '../../../../core/slack/messages/plan.ts';
 import { choicesOf, TEAM_CONFIG, type TopologyScene } from '../../messages-world.ts';
 

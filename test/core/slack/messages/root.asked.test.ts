@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { toFallbackMessage } from '../../../../core/engine/format/block-kit.ts';
-import { formatLossShort } from '../../../../core/engine/format/loss.ts';
-import { getGenericMethodTitle } from '../../../../core/engine/format/text.ts';
-import { getCurrentRound } from '../../../../core/engine/operation.ts';
+import { toFallbackMessage } from '../../../../core/wording/block-kit.ts';
+import { formatLossShort } from '../../../../core/wording/loss.ts';
+import { getGenericMethodTitle } from '../../../../core/wording/text.ts';
+import { getCurrentRound } from '../../../../core/operation/operation.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { formatApprovalPage } from '../../../../core/slack/messages/page.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { context, header, section } from '../../../../core/engine/format/block-kit.ts';
-import { toMessage } from '../../../../core/engine/format/message.ts';
+import { context, header, section } from '../../../../core/wording/block-kit.ts';
+import { toMessage } from '../../../../core/wording/message.ts';
 import { renderClosedPauseReply } from '../../../../core/slack/messages/pause-reply.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { endedPromote, TEAM_CONFIG } from '../../messages-world.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
-import { renderWatchMessage } from '../../../../core/features/watch/watch-message.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
+import { renderWatchMessage } from '../../../../core/watch/watch-message.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { getShop } from '../../fixture.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../../core/data/aurora-global/moves.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
-import { createTerms } from '../../../../core/engine/approvals/terms.ts';
-import { context, section } from '../../../../core/engine/format/block-kit.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
+import { context, section } from '../../../../core/wording/block-kit.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';

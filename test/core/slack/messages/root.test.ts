@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { hasReport } from '../../../../core/engine/has-report.ts';
-import { renderAddFindingButton } from '../../../../core/features/findings/findings-message.ts';
+import { hasReport } from '../../../../core/operation/has-report.ts';
+import { renderAddFindingButton } from '../../../../core/report/findings/findings-message.ts';
 import {
   formatPlainSummary,
   renderNotificationReply,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { formatDecisionLines } from '../../../../core/slack/messages/decision.ts';
 import { getApprovalStage } from '../../../../core/slack/messages/stage.ts';
 import { type OperationStreams, requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { withLastWriteWarning } from '../../../../core/engine/users.ts';
+import { withLastWriteWarning } from '../../../../core/operation/users.ts';
 import { describeRecovery } from '../../../../core/plan/assessment/recovery.ts';
 import { formatDecisionWarnings } from '../../../../core/slack/messages/decision.ts';
 import { describePlanChange } from '../../../../core/slack/messages/plan-change.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepId } from '../../../../core/engine/runner/steps.ts';
+import type { StepId } from '../../../../core/base/step-rules.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { NONCE, type OperationStreams, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';

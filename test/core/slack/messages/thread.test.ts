@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { foldVote } from '../../../../core/engine/folds/rounds.ts';
-import { formatSlackDateTime } from '../../../../core/engine/format/text.ts';
-import type { EventType, NewEvent } from '../../../../core/engine/ledger/ledger.ts';
+import { foldVote } from '../../../../core/operation/folds/rounds.ts';
+import { formatSlackDateTime } from '../../../../core/wording/text.ts';
+import type { EventType, NewEvent } from '../../../../core/events/events.ts';
 import { addSeconds } from '../../../../core/plan/loss.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';

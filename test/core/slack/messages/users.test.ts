@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
-import { readMessageClaims } from '../../../../core/engine/claims.ts';
-import { formatNoAbortNotice, formatPlannedNoReturn } from '../../../../core/engine/format/text.ts';
+import { readMessageClaims } from '../../../../core/wording/claims.ts';
+import { formatNoAbortNotice, formatPlannedNoReturn } from '../../../../core/wording/text.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';

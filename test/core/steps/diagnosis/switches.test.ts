@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { findStuckNameFailure } from '../../../../core/steps/diagnosis/switches.ts';
 import { DATABASE_NAME } from '../../../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import { approvedOperation, buildPlanAndFacts, getShop, HOME, STANDBY, timeAt } from '../../fixture.ts';

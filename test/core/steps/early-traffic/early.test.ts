@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Adjustment, FailedAdjustment } from '../../../../core/aws/changes.ts';
-import type { MoveOperation, Operation } from '../../../../core/engine/operation.ts';
+import type { MoveOperation, Operation } from '../../../../core/operation/operation.ts';
 import { formatLocations } from '../../../../core/slack/messages/state.ts';
 import { findUnmetEarlyTrafficCondition, hasAwsCancelledMove } from '../../../../core/steps/early-traffic/early.ts';
 import { stepActing } from '../../../lambdas/steps/fixture.ts';

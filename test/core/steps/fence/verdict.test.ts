@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { FenceState } from '../../../../core/engine/fence/observation.ts';
-import type { Note } from '../../../../core/engine/runner/notes.ts';
+import type { FenceState } from '../../../../core/events/fence.ts';
+import type { Note } from '../../../../core/events/notes.ts';
 import {
   findFencedTimeBeforeUnreachable,
   findFenceGap,

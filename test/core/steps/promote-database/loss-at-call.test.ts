@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import type { FenceState } from '../../../../core/engine/fence/observation.ts';
+import type { FenceState } from '../../../../core/events/fence.ts';
 import { findWritesStoppedAt } from '../../../../core/steps/fence/writes-stopped.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { stepDone } from '../../../lambdas/steps/fixture.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { findEarlyTrafficHint } from '../../../../core/steps/report/early-traffic-hint.ts';
 
 const APP = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { listOperationsSinceMoveAway, summarizeFailback } from '../../../../core/steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../../../../core/steps/report/rescue.ts';
 import { findLastTimeKnownAsWriter } from '../../../../core/steps/rescue-snapshot/last-writer.ts';

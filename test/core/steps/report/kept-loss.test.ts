@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { findKeptLoss } from '../../../../core/steps/report/kept-loss.ts';
 import { approvedOperation, HOME, STANDBY, timeAt } from '../../fixture.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Note } from '../../../../core/engine/runner/notes.ts';
+import type { Note } from '../../../../core/events/notes.ts';
 import {
   findLastMove,
   HEALTH_CHECK_PINNED_NOTE,

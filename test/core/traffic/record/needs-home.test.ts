@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { type CheckContext, ReadError } from '../../../../core/checks/check.ts';
 import { runCheck } from '../../../../core/checks/run.ts';
-import { EMPTY_READINESS, toReadinessNotice } from '../../../../core/engine/readiness.ts';
-import { findHoldingFinding } from '../../../../core/features/armed/holding-findings.ts';
-import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
-import { findRecordObstacles } from '../../../../core/features/watch/record-obstacles.ts';
+import { EMPTY_READINESS, toReadinessNotice } from '../../../../core/events/readiness.ts';
+import { findHoldingFinding } from '../../../../core/watch/armed/holding-findings.ts';
+import { applyCheckResults } from '../../../../core/readiness/ready.ts';
+import { findRecordObstacles } from '../../../../core/watch/record-obstacles.ts';
 import { needsHomeCheck } from '../../../../core/traffic/record/needs-home.ts';
-import { fakeAnswers, NOW } from '../../features/readiness/world.ts';
+import { fakeAnswers, NOW } from '../../readiness/world.ts';
 import { getShop } from '../../fixture.ts';
 
 const { home, standby } = getShop().traffic;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Capacity, planCapacityRaise, planServiceStop, toCapacity } from '../../../../core/aws/capacity.ts';
 import { withFunctionCounts } from '../../../../core/base/config/lambda-services.ts';
-import { fillMissingValues, getPreviousCapacity } from '../../../../core/engine/undo.ts';
+import { fillMissingValues, getPreviousCapacity } from '../../../../core/operation/undo.ts';
 import { getBestEffortOptions } from '../../../../lambdas/base/client-options.ts';
 import { createLambdaClient } from '../../../../lambdas/compute/lambda/client.ts';
 import { clientError, fakeAws, timeoutError } from '../../aws.ts';

@@ -1,11 +1,11 @@
 import { known } from '../../../../core/base/observed.ts';
-import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
-import type { StepResult } from '../../../../core/engine/runner/protocol.ts';
+import { getCurrentRound, type Operation } from '../../../../core/operation/operation.ts';
+import type { StepResult } from '../../../../core/runner/protocol.ts';
 import { hashPlan, type Plan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
-import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { runStep } from '../../../../lambdas/engine/runner/run.ts';
-import type { Decision, Step, StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepDependencies } from '../../../../lambdas/runner/dependencies.ts';
+import { runStep } from '../../../../lambdas/runner/run.ts';
+import type { Decision, Step, StepContext } from '../../../../lambdas/runner/step.ts';
 import { type SwitchObservation, switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';
 import type { SwitchChange } from '../../../../lambdas/traffic/client.ts';
 import { move, PUT_FLAG } from '../../../core/acts.ts';

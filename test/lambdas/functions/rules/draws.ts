@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { VoteChoice } from '../../../../core/engine/ledger/ledger.ts';
+import type { VoteChoice } from '../../../../core/events/events.ts';
 import { ACCOUNTS, type Actor, type Command } from './world.ts';
 
 /** Who does something at the same time, one such move after the other. */

@@ -1,5 +1,5 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
-import type { LedgerEvent } from '../../../../core/engine/ledger/ledger.ts';
+import type { LedgerEvent } from '../../../../core/events/events.ts';
 import type { Way } from './ways.ts';
 import type { Account, Actor, Happened, Press } from './world.ts';
 

@@ -1,7 +1,7 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
 import type { OperationKind } from '../../../../core/base/kinds.ts';
 import { ok } from '../../../../core/base/result.ts';
-import { createTerms, hashTerms, type Terms } from '../../../../core/engine/approvals/terms.ts';
+import { createTerms, hashTerms, type Terms } from '../../../../core/plan/terms.ts';
 import { planFailback } from '../../../../core/plan/failback.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { buildPlanAndFacts, buildTestConfig as example, hashText } from '../../../core/fixture.ts';

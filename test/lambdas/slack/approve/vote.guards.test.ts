@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { refuse } from '../../../../core/base/refusals.ts';
-import { type NewEvent, toEvents } from '../../../../core/engine/ledger/ledger.ts';
+import { type NewEvent, toEvents } from '../../../../core/events/events.ts';
 import { withDeletion } from '../../../../core/steps/delete-stale/stale.ts';
 import type { IncomingVote } from '../../../../lambdas/slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../../../lambdas/slack/approve/vote.ts';
 import { END_OPERATION } from '../../../core/acts.ts';
-import { decide, FACTS, PLAN } from '../../../core/engine/rounds-fixture.ts';
+import { decide, FACTS, PLAN } from '../../../core/operation/rounds-fixture.ts';
 import {
   buildTestConfig,
   HOME,

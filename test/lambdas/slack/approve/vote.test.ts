@@ -1,9 +1,9 @@
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import { createTerms } from '../../../../core/engine/approvals/terms.ts';
-import type { VoteChoice } from '../../../../core/engine/ledger/ledger.ts';
-import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
+import type { VoteChoice } from '../../../../core/events/events.ts';
+import type { StepDependencies } from '../../../../lambdas/runner/dependencies.ts';
+import { recordRoundIfDecided } from '../../../../lambdas/runner/round.ts';
+import { requireOperation } from '../../../../lambdas/runner/step-events.ts';
 import { recordVote } from '../../../../lambdas/slack/approve/vote.ts';
 import {
   buildPlanAndFacts,

@@ -1,12 +1,12 @@
 import { expect, test, vi } from 'vitest';
-import { loadOperation } from '../../../../lambdas/engine/ledger.ts';
-import { planOperation } from '../../../../lambdas/operations/draft.ts';
+import { loadOperation } from '../../../../lambdas/ledger/ledger.ts';
+import { planOperation } from '../../../../lambdas/flows/draft.ts';
 import { showRefusal } from '../../../../lambdas/slack/commands/respond.ts';
 import { showPlan } from '../../../../lambdas/slack/commands/show-plan.ts';
 import { buildPlanAndFacts, buildTestConfig, foldEvents, listRequestEvents } from '../../../core/fixture.ts';
 
-vi.mock('../../../../lambdas/operations/draft.ts', () => ({ planOperation: vi.fn(), recordDraft: vi.fn() }));
-vi.mock('../../../../lambdas/engine/ledger.ts', () => ({ loadOperation: vi.fn() }));
+vi.mock('../../../../lambdas/flows/draft.ts', () => ({ planOperation: vi.fn(), recordDraft: vi.fn() }));
+vi.mock('../../../../lambdas/ledger/ledger.ts', () => ({ loadOperation: vi.fn() }));
 vi.mock('../../../../lambdas/slack/commands/respond.ts', () => ({ showRefusal: vi.fn(), respondPrivately: vi.fn() }));
 
 test.each([

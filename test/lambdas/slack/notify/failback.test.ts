@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { EventData } from '../../../../core/engine/ledger/ledger.ts';
+import type { EventData } from '../../../../core/events/events.ts';
 import { endedPromote, OPERATION_ID, OperationStreams } from '../../../core/messages-world.ts';
 import { NotifyWorld } from '../../notify-world.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { SELF_TEST_USER } from '../../../../core/engine/self-test.ts';
+import { SELF_TEST_USER } from '../../../../core/operation/self-test.ts';
 import {
   CANNOT_VERIFY_TEXT,
   formatForwardFailure,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DatabaseObserved } from '../../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../../core/base/observed.ts';
-import type { Note } from '../../../../core/engine/runner/notes.ts';
+import type { Note } from '../../../../core/events/notes.ts';
 import { awaitSync, decideSync } from '../../../../lambdas/steps/await-sync/step.ts';
 import { approvedOperation, eventAt, HOME, listMembers, timeAt } from '../../../core/fixture.ts';
 import { buildFailbackPlanAndFacts, movedAtHome, shopHome } from '../../../core/way-home.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { getDrillOutcome } from '../../../../core/operations/drill-checks.ts';
+import { getDrillOutcome } from '../../../../core/flows/drill-checks.ts';
 import { cleanUp } from '../../../../lambdas/steps/clean-up/step.ts';
 import { capacityAct, parseResource } from '../../../core/acts.ts';
 import { buildPlanAndFacts, buildTestConfig, eventAt, listRequestEvents, timeAt } from '../../../core/fixture.ts';

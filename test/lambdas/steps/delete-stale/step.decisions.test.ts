@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { DatabaseDeletion } from '../../../../core/data/rebuild.ts';
-import { formatUtc } from '../../../../core/engine/format/text.ts';
+import { formatUtc } from '../../../../core/wording/text.ts';
 import { type DeleteStaleObservation, deleteStale } from '../../../../lambdas/steps/delete-stale/step.ts';
 import { withoutDeletion } from '../../../../sandbox/world/modes.ts';
 import { HOME, HOME_CLUSTER, listMembers, observedDatabase, STANDBY_CLUSTER, timeAt } from '../../../core/fixture.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { preflight } from '../../../../core/steps/preflight/definition.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { decideEarlyTraffic, type EarlyTrafficObservation } from '../../../../lambdas/steps/early-traffic/step.ts';
 import { toStepChange } from '../../../../lambdas/steps/switch-traffic/move.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';

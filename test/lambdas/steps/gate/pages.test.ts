@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { listPageObjections } from '../../../../lambdas/steps/gate/pages.ts';
 import { buildPlanAndFacts, getShop, timeAt } from '../../../core/fixture.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';

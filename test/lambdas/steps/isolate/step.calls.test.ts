@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Note } from '../../../../core/engine/runner/notes.ts';
+import type { Note } from '../../../../core/events/notes.ts';
 import { findIsolationResult, wasIsolationStopped } from '../../../../core/steps/isolate/result.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { type IsolationObservation, isolate } from '../../../../lambdas/steps/isolate/step.ts';
 import { withIsolation } from '../../../../sandbox/rehearsal/scenarios/isolation.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import type { Dependencies } from '../../../../lambdas/engine/dependencies.ts';
+import type { Dependencies } from '../../../../lambdas/ledger/dependencies.ts';
 import { isServingFromStandby } from '../../../../lambdas/steps/preflight/observe-wave.ts';
 import { getShop } from '../../../core/fixture.ts';
 import { buildPlacement, HOME, STANDBY } from '../../../core/placements.ts';
@@ -9,7 +9,7 @@ vi.mock('../../../../lambdas/aws/web.ts', () => ({
   resolveFirstAddress: async () => '192.0.2.1',
   sendHttpsRequest: send,
 }));
-vi.mock('../../../../lambdas/engine/placement-history.ts', () => ({ readCurrentPlacement: readRecord }));
+vi.mock('../../../../lambdas/evidence/placement-history.ts', () => ({ readCurrentPlacement: readRecord }));
 vi.mock('../../../../lambdas/plan/observe-placement.ts', () => ({ observePlacement: observe }));
 
 const deps = { config: { applications: { shop: getShop() } } } as unknown as Dependencies;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import { MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { observeTopology } from '../../../../lambdas/plan/observe.ts';
 import { planRepeatedRound } from '../../../../lambdas/steps/plan-again.ts';
 import { preflight } from '../../../../lambdas/steps/preflight/step.ts';

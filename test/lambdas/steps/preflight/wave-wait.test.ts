@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../../../core/events/events.ts';
 import { withWaveWait } from '../../../../lambdas/steps/preflight/wave-wait.ts';
 import { prepareWave, toId, type WaveWorld } from '../../wave-world.ts';
 

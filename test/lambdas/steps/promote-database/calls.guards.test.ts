@@ -1,10 +1,10 @@
 import { RDSClient } from '@aws-sdk/client-rds';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
-import { MUSTER_IDENTITY } from '../../../../core/engine/approvals/armed.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import { MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { escalateIfCallFails } from '../../../../lambdas/steps/promote-database/failing-call.ts';
 import { shouldOverrideStuckMove } from '../../../../lambdas/steps/promote-database/override.ts';
 import { listPendingAbortEvents } from '../../../../lambdas/steps/promote-database/pending-abort.ts';
@@ -12,7 +12,7 @@ import { handlePromotionRefusal, isCallRetryDue } from '../../../../lambdas/step
 import { decidePromotion, promoteDatabase } from '../../../../lambdas/steps/promote-database/step.ts';
 import { withdrawObsoleteQuestion } from '../../../../lambdas/steps/promote-database/withdrawal.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
-import { ask, decide } from '../../../core/engine/rounds-fixture.ts';
+import { ask, decide } from '../../../core/operation/rounds-fixture.ts';
 import {
   castVote,
   eventAt,

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
-import { isAbortOpen } from '../../../../core/engine/runner/stall.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
+import { isAbortOpen } from '../../../../core/operation/stall.ts';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
-import { shouldYieldLock } from '../../../../lambdas/operations/operation-lock.ts';
+import { shouldYieldLock } from '../../../../lambdas/flows/operation-lock.ts';
 import { handlePromotionRefusal } from '../../../../lambdas/steps/promote-database/refused.ts';
 import { decidePromotion } from '../../../../lambdas/steps/promote-database/step.ts';
 import { FAILOVER, SWITCHOVER } from '../../../core/acts.ts';

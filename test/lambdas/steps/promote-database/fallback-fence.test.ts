@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
-import type { FenceObservation } from '../../../../core/engine/fence/observation.ts';
+import type { FenceObservation } from '../../../../core/events/fence.ts';
 import {
   applyFallbackFence,
   decideFallbackFence,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
-import type { NewEvent } from '../../../../core/engine/ledger/ledger.ts';
+import type { NewEvent } from '../../../../core/events/events.ts';
 import { decidePromotion } from '../../../../lambdas/steps/promote-database/step.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { eventAt, HOME, observedDatabase, STANDBY, STANDBY_CLUSTER, timeAt } from '../../../core/fixture.ts';

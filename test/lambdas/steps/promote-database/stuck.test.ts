@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { isSameAct } from '../../../../core/aws/acts.ts';
 import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../../core/data/aurora-global/moves.ts';
 import type { WriterMovement } from '../../../../core/data/database-state.ts';
-import { formatLoss } from '../../../../core/engine/format/loss.ts';
+import { formatLoss } from '../../../../core/wording/loss.ts';
 import type { MovePlan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { escalateIfStuck, proposeFallback } from '../../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, move } from '../../../core/acts.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
-import { predictStateAfterAbort } from '../../../../core/engine/after-abort.ts';
-import { isHomeNeededToServe } from '../../../../core/engine/intent.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import { predictStateAfterAbort } from '../../../../core/operation/after-abort.ts';
+import { isHomeNeededToServe } from '../../../../core/operation/intent.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { toCallFailure } from '../../../../lambdas/base/errors.ts';
 import { decideIfCallObstructed } from '../../../../lambdas/steps/promote-database/last-writes.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { DatabaseObserved } from '../../../../core/aws/topology.ts';
-import { ResponseCache } from '../../../../lambdas/engine/runner/response-cache.ts';
+import { ResponseCache } from '../../../../lambdas/runner/response-cache.ts';
 import { listSwitchoverEvents } from '../../../../lambdas/steps/promote-database/unobserved-switchover.ts';
 import { FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
 import { listMembers, observedDatabase, STANDBY } from '../../../core/fixture.ts';

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import { known } from '../../../../core/base/observed.ts';
 import type { StoreCopyFaults, StoreLoss } from '../../../../core/data/store.ts';
-import type { HomeHistory } from '../../../../core/engine/folds/home.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { HomeHistory } from '../../../../core/operation/folds/home.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { computeLargestLoss, observeStoreLoss } from '../../../../lambdas/steps/report/loss.ts';
 import { at, wellCopied } from '../../../core/data/buckets.ts';
 import {

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { StoreObserved } from '../../../../core/aws/stores.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { HomeVerdict } from '../../../../core/plan/placement/home.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { findConfirmedHomeSilentSince } from '../../../../core/steps/preflight/silence.ts';

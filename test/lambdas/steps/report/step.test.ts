@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
+import { requireOperation } from '../../../../lambdas/runner/step-events.ts';
 import { report } from '../../../../lambdas/steps/report/step.ts';
 import { buildTestConfig, eventAt, listRequestEvents, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
-import type { FenceObservation } from '../../../../core/engine/fence/observation.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { FenceObservation } from '../../../../core/events/fence.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { scaleOutWithLateFence } from '../../../../lambdas/steps/scale-out/late-fence.ts';
 import {
   buildPlanAndFacts,

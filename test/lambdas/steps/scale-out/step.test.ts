@@ -3,7 +3,7 @@ import type { ServiceObserved } from '../../../../core/aws/topology.ts';
 import type { CapacityConfig } from '../../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../../core/base/observed.ts';
 import type { UsersObserved } from '../../../../core/plan/placement/users.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { prewarm } from '../../../../lambdas/steps/prewarm/step.ts';
 import { scaleOut } from '../../../../lambdas/steps/scale-out/step.ts';
 import { capacityAct } from '../../../core/acts.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { decideOnUnsetBounds } from '../../../../lambdas/steps/scale-out/unset-bounds.ts';
 import { buildPlanAndFacts, eventAt, observedService } from '../../../core/fixture.ts';
 import { buildStepContext } from '../fixture.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { smokeTests } from '../../../../lambdas/steps/smoke-tests/step.ts';
 import { getShop } from '../../../core/fixture.ts';
 import { API, withApiEntrance } from '../../entrances-fixture.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { type StaleClusterObservation, snapshotStale } from '../../../../lambdas/steps/snapshot-stale/step.ts';
 import { readRecordedShape, readShapeToCreate, requireRebuildClient } from '../../../../lambdas/steps/stale-home.ts';
 import { HOME, HOME_CLUSTER, OPERATION_ID, timeAt } from '../../../core/fixture.ts';

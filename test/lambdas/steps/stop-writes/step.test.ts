@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import type { FenceObservation } from '../../../../core/engine/fence/observation.ts';
+import type { FenceObservation } from '../../../../core/events/fence.ts';
 import { decideStopWrites, stopWrites } from '../../../../lambdas/steps/stop-writes/step.ts';
 import { WORKERS } from '../../../../sandbox/rehearsal/scenarios/workers.ts';
 import { capacityAct } from '../../../core/acts.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import { findFailingTarget } from '../../../../lambdas/steps/switch-traffic/failing-target.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
-import type { Timed } from '../../../core/engine/rounds-fixture.ts';
+import type { Timed } from '../../../core/operation/rounds-fixture.ts';
 import { eventAt, getShop } from '../../../core/fixture.ts';
 import { fakeNetwork, stubNetwork } from '../../web.ts';
 import { stepActing, stepDone } from '../fixture.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { OperationOutcome } from '../../../../core/engine/ledger/ledger.ts';
+import type { OperationOutcome } from '../../../../core/events/events.ts';
 import { getUserMove } from '../../../../lambdas/steps/switch-traffic/move.ts';
 import { PUT_FLAG, parseResource } from '../../../core/acts.ts';
 import {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { promoteDatabase } from '../../../../lambdas/steps/promote-database/step.ts';
 import { switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';

@@ -6,7 +6,7 @@ import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { orientAppForMove } from '../../../../core/plan/direction.ts';
 import { DNS_PROPAGATION_S } from '../../../../lambdas/aws/records.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import { isTrafficSharedAgain } from '../../../../lambdas/steps/switch-traffic/move.ts';
 import { type SwitchObservation, switchTraffic } from '../../../../lambdas/steps/switch-traffic/step.ts';
 import { getTrafficClient } from '../../../../lambdas/traffic/kinds.ts';

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
-import { hashTerms } from '../../../../core/engine/approvals/terms.ts';
+import { hashTerms } from '../../../../core/plan/terms.ts';
 import { planUnfence } from '../../../../core/plan/unfence.ts';
-import { loadOperation } from '../../../../lambdas/engine/ledger.ts';
+import { loadOperation } from '../../../../lambdas/ledger/ledger.ts';
 import { unfence } from '../../../../lambdas/steps/unfence/step.ts';
 import {
   buildTopology,

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Entrance } from '../../../../core/base/config/traffic.ts';
-import { hasTargetServedUsers } from '../../../../core/engine/groups/groups.ts';
+import { hasTargetServedUsers } from '../../../../core/operation/groups/groups.ts';
 import { observeTraffic } from '../../../../lambdas/aws/traffic.ts';
 import { checkEntrances, listEntranceEvents } from '../../../../lambdas/steps/verify/entrances.ts';
 import { buildPlanAndFacts, eventAt, getShop, HOME } from '../../../core/fixture.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { EMPTY_GOAL_OBSERVATION as goal } from '../../../../lambdas/steps/goal-state.ts';
 import { findReversal } from '../../../../lambdas/steps/verify/reversal.ts';
 

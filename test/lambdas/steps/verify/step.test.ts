@@ -3,7 +3,7 @@ import type { ServiceObserved } from '../../../../core/aws/topology.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { extractResponseFacts } from '../../../../lambdas/aws/response-facts.ts';
 import { classifyAddresses, findSideByHeader } from '../../../../lambdas/aws/traffic.ts';
-import type { StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { StepContext } from '../../../../lambdas/runner/step.ts';
 import type { GoalObservation } from '../../../../lambdas/steps/goal-state.ts';
 import type { VerifyObservation } from '../../../../lambdas/steps/verify/observe.ts';
 import { decideVerification, verify } from '../../../../lambdas/steps/verify/step.ts';

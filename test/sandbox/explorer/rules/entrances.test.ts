@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { ENTRANCES } from '../../../../sandbox/explorer/rules/entrances.ts';
 import { type EntranceTruth, readTruth, type Truth } from '../../../../sandbox/explorer/truth/truth.ts';

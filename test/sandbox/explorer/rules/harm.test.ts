@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { findWorstStretch } from '../../../../sandbox/explorer/rules/harm.ts';
 import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';
 import { listSetBackSpans } from '../../../../sandbox/explorer/rules/set-backs.ts';

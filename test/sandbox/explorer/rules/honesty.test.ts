@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { HONESTY } from '../../../../sandbox/explorer/rules/honesty.ts';
 import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';

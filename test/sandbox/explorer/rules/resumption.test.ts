@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Pause } from '../../../../core/engine/folds/pauses.ts';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Pause } from '../../../../core/operation/folds/pauses.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { RESUMPTION } from '../../../../sandbox/explorer/rules/resumption.ts';
 import { MINUTE_MS } from '../../../../sandbox/explorer/stage.ts';
 import type { Truth } from '../../../../sandbox/explorer/truth/truth.ts';

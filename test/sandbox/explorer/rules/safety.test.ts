@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { SAFETY } from '../../../../sandbox/explorer/rules/safety.ts';
 import { OPERATION_ID, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { STANDBY, startStandby } from '../../world/bare-world.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Posted } from '../../../../sandbox/explorer/rules/claims.ts';
 import { WAVES } from '../../../../sandbox/explorer/rules/waves.ts';
 import { MINUTE_MS, type Stage } from '../../../../sandbox/explorer/stage.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/engine/operation.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { SAMPLE_EVERY_MS } from '../../../../sandbox/explorer/rules/rule.ts';
 import { WAY_HOME } from '../../../../sandbox/explorer/rules/way-home.ts';
 import { MINUTE_MS, type Stage } from '../../../../sandbox/explorer/stage.ts';

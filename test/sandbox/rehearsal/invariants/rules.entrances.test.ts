@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withClaims } from '../../../../core/engine/claims.ts';
+import { withClaims } from '../../../../core/wording/claims.ts';
 import { watchArmedHomes } from '../../../../sandbox/rehearsal/invariants/armed-vote.ts';
 import { changeShop } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../../../sandbox/rehearsal/scenarios/entrances.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { launchTemplatesCheck } from '../../../../../core/compute/ec2/checks/launch.ts';
 import { asGroup } from '../../../../../sandbox/rehearsal/scenarios/aws.ts';
-import { runCheckWith } from '../../../features/readiness/world.ts';
+import { runCheckWith } from '../../../readiness/world.ts';
 import { getShop } from '../../../fixture.ts';
 
 test('a group that AWS is deleting fails like a missing one', async () => {

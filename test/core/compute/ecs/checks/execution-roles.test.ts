@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { listNotChecked, ReadError, type ReadinessCheck, type ReadRequest } from '../../../../../core/checks/check.ts';
 import { executionRolesCheck } from '../../../../../core/compute/ecs/checks/execution-roles.ts';
-import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
-import { type Answers, runCheckWith } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../readiness/healthy.ts';
+import { type Answers, runCheckWith } from '../../../readiness/world.ts';
 
 const ROLE = 'arn:aws:iam::111122223333:role/apps/tasks';
 const SECRET = 'arn:aws:secretsmanager:REGION:111122223333:secret:key';

@@ -3,10 +3,10 @@ import type { ApplicationConfig, ServiceConfig } from '../../../../../core/base/
 import { HOST_READ_ACTIONS, SCALING_GROUP_READ_ACTIONS } from '../../../../../core/checks/actions.ts';
 import { listNotChecked, type ReadAws, ReadError, type ReadRequest } from '../../../../../core/checks/check.ts';
 import { hostsCheck } from '../../../../../core/compute/ecs/checks/hosts.ts';
-import { EMPTY_READINESS } from '../../../../../core/engine/readiness.ts';
-import { findHoldingFinding } from '../../../../../core/features/armed/holding-findings.ts';
-import { applyCheckResults } from '../../../../../core/features/readiness/ready.ts';
-import { type Answers, fakeAnswers, NOW, ready } from '../../../features/readiness/world.ts';
+import { EMPTY_READINESS } from '../../../../../core/events/readiness.ts';
+import { findHoldingFinding } from '../../../../../core/watch/armed/holding-findings.ts';
+import { applyCheckResults } from '../../../../../core/readiness/ready.ts';
+import { type Answers, fakeAnswers, NOW, ready } from '../../../readiness/world.ts';
 
 /** By default `web` needs 6 tasks, 2 fit on a host, and managed scaling may grow the group from 1 host to 3. */
 interface Setup {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { ReadRequest } from '../../../../../core/checks/check.ts';
 import { parametersCheck } from '../../../../../core/compute/ecs/checks/parameters.ts';
-import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
-import { runCheckWith } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../readiness/healthy.ts';
+import { runCheckWith } from '../../../readiness/world.ts';
 
 test('names that miss their first page share one list of the store', async () => {
   const references = ['/shop/mode:3', 'arn:aws:ssm:us-west-2:111122223333:parameter/top', 'gone'];

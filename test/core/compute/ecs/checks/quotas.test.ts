@@ -3,8 +3,8 @@ import type { ApplicationConfig } from '../../../../../core/base/config/schema.t
 import { runCheckSafely } from '../../../../../core/checks/check.ts';
 import { capacityProvidersCheck } from '../../../../../core/compute/ecs/checks/capacity-providers.ts';
 import { ECS_LOAD_READER, ecsQuotasCheck } from '../../../../../core/compute/ecs/checks/quotas.ts';
-import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
-import { type Answers, fakeAnswers, NOW, ready, verdicts } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../readiness/healthy.ts';
+import { type Answers, fakeAnswers, NOW, ready, verdicts } from '../../../readiness/world.ts';
 
 const [ON_DEMAND, SPOT] = ['L-3032A538', 'L-36FBB829'];
 const mix = (onDemand: object | undefined, spot: object | undefined) => ({

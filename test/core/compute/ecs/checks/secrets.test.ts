@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { ReadError } from '../../../../../core/checks/check.ts';
 import { secretsCheck } from '../../../../../core/compute/ecs/checks/secrets.ts';
-import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
-import { runCheckWith } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../readiness/healthy.ts';
+import { runCheckWith } from '../../../readiness/world.ts';
 
 const SHARED_KEY = 'arn:aws:kms:us-west-2:999988887777:key/1';
 const showKey = (KeyState: string) => ({ KeyMetadata: { KeyState } });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { subnetZonesCheck } from '../../../../../core/compute/ecs/checks/zones.ts';
-import { HEALTHY_ANSWERS } from '../../../features/readiness/healthy.ts';
-import { runCheckWith } from '../../../features/readiness/world.ts';
+import { HEALTHY_ANSWERS } from '../../../readiness/healthy.ts';
+import { runCheckWith } from '../../../readiness/world.ts';
 
 test.each([
   ['available', 'pass'],

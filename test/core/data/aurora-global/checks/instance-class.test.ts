@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../../core/base/config/schema.ts';
 import { type ReadAws, ReadError } from '../../../../../core/checks/check.ts';
 import { instanceClassCheck } from '../../../../../core/data/aurora-global/checks/instance-class.ts';
-import { sampleHomeInstanceSizes } from '../../../../../core/features/readiness/home-instances.ts';
+import { sampleHomeInstanceSizes } from '../../../../../core/readiness/home-instances.ts';
 import { getShop } from '../../../fixture.ts';
 
 /** A class, a maximum in ACU, or no instance. */

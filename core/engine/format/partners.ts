@@ -1,4 +1,0 @@
-import type { Note } from '../runner/notes.ts';
-
-export const formatSeparation = ({ isAhead, partner, region }: Extract<Note, { kind: 'partner-separated' }>): string =>
-  `Writes may fail: ${partner} shares a database and ${isAhead ? 'has left for' : 'is still in'} ${region}`;

@@ -1,0 +1,373 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { mayMove } from '../../base/mode.ts';
+import type { Observed } from '../../base/observed.ts';
+import { READINESS_MINUTE, READINESS_OVERDUE_S } from '../../base/readiness-ids.ts';
+import { formatCount } from '../../base/units.ts';
+import { isCausedByHome } from '../../checks/finding-ids.ts';
+import { formatCommonCause } from '../../checks/unanswered.ts';
+import { listStoresOfKind } from '../../data/stores.ts';
+import type { EarlierEvidence } from '../../plan/assessment/assessment.ts';
+import { NO_FINDINGS, type WatchFindings } from '../../plan/assessment/watch-findings.ts';
+import { isServerless, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { isRegionLost, type Placement } from '../../plan/placement/placement.ts';
+import { isOutage, summarizeUsers } from '../../plan/placement/users.ts';
+import type { PlanResult } from '../../plan/plan.ts';
+import { getTrafficRules } from '../../traffic/kinds.ts';
+import { NO_DRILL_RESULTS } from '../drill-results.ts';
+import { formatList } from '../../wording/block-kit.ts';
+import { formatUtc, getElapsed_s } from '../../wording/text.ts';
+import type { EventData } from '../../events/events.ts';
+import { locateApplication } from '../../operation/location.ts';
+import { findApprovedRound, type Operation } from '../../operation/operation.ts';
+import {
+  listStandbyFindings,
+  type Readiness,
+  type ReadinessFinding,
+  withoutReplicationFindings,
+} from '../../events/readiness.ts';
+import type { DrillResults, StandbyHealth } from '../../events/standby-evidence.ts';
+import { isPlacementCurrent, type RecordedPlacement } from '../placement-history.ts';
+import type { WatchFailure } from '../watch-outcome.ts';
+import { listAcceptedRisks } from './accepted-risks.ts';
+import { listBackByHandReasons } from './back-by-hand.ts';
+import { listBlindSpots } from './blind-spots.ts';
+import { listDrillReasons } from './drill-reasons.ts';
+import { COLD_STANDBY_TEXT } from './format.ts';
+import { listMoveReasons } from './move-reasons.ts';
+import { listPlanDoubts } from './plan-doubts.ts';
+import { requireServingStandby } from './proof.ts';
+import {
+  formatApplicationRepair,
+  joinVerdict,
+  postponeProof,
+  type Reason,
+  type Verdict,
+  type VerdictPart,
+} from '../../events/verdict.ts';
+import { evaluateEntrances, judgeDatabaseState, judgeReplicas, judgeResources, judgeSeparation } from './standby.ts';
+import { evaluateStandbyHealth, hasColdTargets, listColdServices } from './standby-health.ts';
+
+/** An alarm fires after this many hours without a successful self-test (infra/stacks/alarms.ts). */
+export const SELF_TEST_OVERDUE_HOURS = 26;
+
+/** The watch's open findings, and its newest records. */
+export interface WatchRecords {
+  readonly findings: WatchFindings;
+  readonly watched?: RecordedPlacement | undefined;
+  /** The last change of availability. A move may have ended it, and it may not have been posted yet. */
+  readonly lastAvailabilityChange?: EventData['service-changed'] | undefined;
+}
+
+/** What the ledger knows of Muster's own periodic checks. A field is left out before its first record. */
+export interface VerdictRecords extends WatchRecords {
+  readonly readiness: Readiness;
+  readonly readinessCheckedAt?: string | undefined;
+  readonly watchFailure?: WatchFailure | undefined;
+  /** Why KMS has just failed to sign with the ledger's key. The ledger itself cannot record that. */
+  readonly signingFailure?: { readonly kind: string; readonly text: string };
+  /** The end of the last self-test. */
+  readonly selfTest?: Pick<NonNullable<Operation['ended']>, 'at' | 'outcome' | 'why'> | undefined;
+}
+
+/**
+ * The inputs of a verdict. Callers omit what is unavailable.
+ * Omitted inputs are reported as "not checked".
+ */
+interface VerdictEvidence {
+  readonly now: string;
+  /** Required, so that no view forgets the watch's findings. Undefined only if the caller has no ledger. */
+  readonly records: Observed<VerdictRecords> | undefined;
+  /** The checks as the caller has just run them. They replace the recorded ones. */
+  readonly readiness?: Readiness;
+  /** Both regions as the caller has just observed them. They replace the watch's record. */
+  readonly placement?: Placement;
+  readonly earlier?: EarlierEvidence | undefined;
+  readonly promote?: PlanResult;
+  /** True in a list of applications, whose plans rest on a single check. */
+  readonly isInList?: boolean | undefined;
+  /** Why the caller could not read the replication lag, although home is healthy and has the writer. */
+  readonly lagWhy?: string | null | undefined;
+  /** The recent operations, newest first. */
+  readonly operations?: readonly Operation[];
+}
+
+/** The "not checked" entries that apply only to a deployed Muster. */
+export const DEPLOYMENT_TOPICS = {
+  dialogs: 'Slack’s dialogs',
+  selfTest: 'the daily self-test',
+  compute: 'old code in the standby, functions that Muster’s requests do not run, and calls to home’s region',
+} as const;
+
+const UNSEARCHED_WORK =
+  'work that muster.yaml lacks (schedules, rules, mappings, workers on EC2 or EKS, further ECS clusters)';
+const MAX_NAMED_WORKERS = 8;
+
+const NEVER_CHECKED = [
+  'the contents of secrets, user data, IP sets and rule groups',
+  'the application’s IAM and key policies',
+  'network ACLs',
+  'DNS outside this account',
+  DEPLOYMENT_TOPICS.dialogs,
+];
+
+/** Returns whether a promote of the application would work now. Every view that says "ready" shows this. Pure. */
+export const judgeReadiness = (app: ApplicationConfig, evidence: VerdictEvidence): Verdict =>
+  joinVerdict(listVerdictParts(app, evidence));
+
+/** Returns what each source of evidence contributes to the verdict. */
+export function listVerdictParts(app: ApplicationConfig, evidence: VerdictEvidence): readonly VerdictPart[] {
+  const { now, records } = evidence;
+  const recorded = records?.known ? records.value : undefined;
+  const watched = app.watch ? recorded?.watched : undefined;
+  const isWatchLate = watched !== undefined && !isPlacementCurrent(watched, now);
+  // A record that lacks the home region predates a change of regions in muster.yaml.
+  const isRecordValid = !isWatchLate && watched?.placement.regions[app.home] !== undefined;
+  const placement = evidence.placement ?? (isRecordValid ? watched?.placement : undefined);
+
+  const health = findStandbyHealth(app, evidence, placement, recorded);
+  const { entrances = [], laggingReplicas } = recorded?.findings ?? NO_FINDINGS;
+  const isHomeLost = placement !== undefined && isRegionLost(placement, app.home);
+  const drills = recorded && (recorded.readiness.drills ?? NO_DRILL_RESULTS);
+  const isAway = locateApplication(app, evidence.operations ?? [], placement) === 'standby';
+  const fitAdvice = (reason: Reason): Reason => (isHomeLost ? postponeProof(reason) : reason);
+
+  const parts: readonly VerdictPart[] = [
+    ...judgeSigning(app, recorded?.signingFailure),
+    ...judgePromote(app, evidence.promote),
+    ...listBackByHandReasons(app, evidence.operations ?? [], placement),
+    ...(app.watch && recorded?.watchFailure ? [reportWatchFailure(recorded.watchFailure)] : []),
+    ...(isWatchLate ? [reportLateFunction('watch', watched.placement.at)] : []),
+    ...judgeReplicas(laggingReplicas, isHomeLost),
+    ...(placement && evidence.promote?.ok !== false
+      ? [...judgeDatabaseState(app, placement), ...judgeSeparation(app, placement, evidence.operations ?? [])]
+      : []),
+    ...describeColdStandby(app, placement, drills),
+    // Views cut a long list, so these come before the entries for each service.
+    ...describeUntriedWork(app),
+    ...(placement ? judgeResources(app, placement) : []),
+    ...(health?.parts ?? [{ notChecked: `the health endpoint (${app.verify.healthUrl})` }]),
+    ...(records === undefined ? [] : evaluateEntrances(app, entrances)),
+    ...judgeDatabaseReads(app, evidence, placement),
+    ...(records?.known === false
+      ? [
+          reportUnknown(
+            `its records could not be read (${records.why})`,
+            `try again, and check DynamoDB in ${app.standby}`,
+          ),
+        ]
+      : []),
+    ...judgeChecks(app, evidence, isHomeLost),
+    ...(drills ? [...listMoveReasons(app, drills, isAway), ...listDrillReasons(app, drills)].map(fitAdvice) : []),
+    ...judgeSelfTest(recorded?.selfTest, now),
+    ...listAcceptedRisks(app),
+    ...[
+      ...(app.services.length === 0 || app.services.some(isServerless) ? [DEPLOYMENT_TOPICS.compute] : []),
+      ...(mayMove(app) ? [] : [`the rights for a move, which mode: ${app.mode} withholds`]),
+      ...(listStoresOfKind(app, 's3-bucket').length > 0
+        ? ['objects that are older than their bucket’s replication rule']
+        : []),
+      ...NEVER_CHECKED,
+    ].map((notChecked) => ({ notChecked })),
+  ];
+
+  const isBrief = evidence.isInList || (evidence.placement === undefined && evidence.readiness === undefined);
+  // A rescue calls a standby partly ready, so the rest of it needs the same proof as a ready one.
+  const { reasons } = joinVerdict(parts);
+  if (!reasons.every(({ isPartial }) => isPartial)) return parts;
+  const isQuiet = recorded && reasons.length === 0 && !isHomeLost && !mayBeOutage(recorded.findings, placement);
+  return [
+    ...parts,
+    ...(isBrief && placement ? listPlanDoubts(app, placement, evidence.promote) : []),
+    // An audit has no records, and reports a standby that it has not seen in its own words.
+    ...(drills ? requireServingStandby(app, health, drills, now).map(fitAdvice) : []),
+    // In an outage these doubts must not speak against the move.
+    ...(isQuiet ? listBlindSpots(app, (evidence.readiness ?? recorded.readiness).findings) : []),
+  ];
+}
+
+function mayBeOutage({ alert }: WatchFindings, placement: Placement | undefined): boolean {
+  const users = placement && summarizeUsers(placement);
+  return alert !== undefined || (users !== undefined && (isOutage(users) || users.writeDoubt !== undefined));
+}
+
+/** Returns the standby's health from the caller's observation, else from the watch, else from the hourly checks. */
+function findStandbyHealth(
+  app: ApplicationConfig,
+  evidence: VerdictEvidence,
+  placement: Placement | undefined,
+  recorded: VerdictRecords | undefined,
+): StandbyHealth | undefined {
+  const stored = app.watch ? undefined : recorded?.readiness.standby;
+  const addTime = (part: VerdictPart): VerdictPart =>
+    'what' in part ? { ...part, what: `${part.what}, as of the last hourly check` } : part;
+  const hourly = stored && { ...stored, parts: stored.parts.map(addTime) };
+  if (placement === undefined) return hourly;
+  const watched = app.watch ? recorded?.watched : undefined;
+  const isReported = recorded?.findings.isStandbyFailing;
+  const earlier = evidence.earlier ?? { passedWhilePassive: watched?.passedWhilePassive ?? [] };
+  const health = evaluateStandbyHealth(app, placement, earlier, isReported);
+  // A list's single probe cannot establish a failure, but it confirms that of the hourly checks.
+  if (evidence.isInList && health.state === 'unseen' && joinVerdict(hourly?.parts ?? []).answer === 'not-ready')
+    return hourly;
+  // One missed probe changes no verdict. The watch records its next one, whatever the result.
+  return evidence.placement === undefined && watched?.isFirstStandbyMiss && !isReported
+    ? { ...health, state: hasColdTargets(app, placement) ? 'cold' : 'serves', parts: [] }
+    : health;
+}
+
+const reportUnknown = (what: string, fix: string): Reason => ({ source: 'records', verdict: 'unknown', what, fix });
+
+const reportLateFunction = (name: 'watch' | 'readiness', at: string): Reason =>
+  reportUnknown(`Muster’s function ${name} has recorded nothing since ${formatUtc(at)}`, 'read its log');
+
+const reportWatchFailure = ({ since, why }: WatchFailure): Reason =>
+  reportUnknown(
+    `Muster’s watch has failed for it since ${formatUtc(since)}, so an outage may bring no alert (${why})`,
+    'read the log of Muster’s function watch',
+  );
+
+function judgeSigning({ standby }: ApplicationConfig, failure: VerdictRecords['signingFailure']): readonly Reason[] {
+  if (failure === undefined) return [];
+  return [
+    {
+      source: 'signing',
+      verdict: failure.kind === 'refused' ? 'fail' : 'unknown',
+      what: `KMS in ${standby} does not sign Muster’s records, and no move starts without that (${failure.text})`,
+      fix: 'try again, and check KMS. If you must move now, use the runbook',
+    },
+  ];
+}
+
+/** Matches a long parenthesis. The verdict omits such details, because the plan shows them. */
+const LONG_PARENTHESIS_PATTERN = / \((?:[^()]|\([^()]*\)){60,}\)/;
+
+/**
+ * Returns why a promote could not start, or would not serve users. A promote that is unnecessary or already done is no
+ * problem.
+ */
+function judgePromote({ traffic }: ApplicationConfig, promote: PlanResult | undefined): readonly Reason[] {
+  if (promote === undefined) return [];
+  const toReason = (what: string, fix: string): Reason => ({
+    source: 'assessment',
+    verdict: 'fail',
+    what: what.replace(LONG_PARENTHESIS_PATTERN, ''),
+    fix,
+  });
+  if (!promote.ok)
+    return promote.failure.code === 'already-promoted' || promote.failure.code === 'database-unobservable'
+      ? []
+      : [toReason(promote.failure.sentence, promote.failure.next)];
+  const { assessment, home, stay } = promote.value.facts;
+  if (home?.isUnconfirmed) return [];
+  // With several record sets, a health check may take users from a lost home without the Route 53 API.
+  const { movesOnlyByRecordChange } = getTrafficRules(traffic);
+  const objections = (assessment?.objections ?? []).filter(
+    ({ code }) => stay !== undefined || (code === 'users-cannot-follow' && movesOnlyByRecordChange),
+  );
+  const repair = formatApplicationRepair(promote.value.plan.to);
+  return objections.flatMap(({ code, says }) =>
+    // `judgeDatabaseState` reports a failed database, with its fix.
+    code === 'users-served' || code === 'target-database-fails'
+      ? []
+      : toReason(says, code === 'target-fails' ? repair : 'read the plan before you move'),
+  );
+}
+
+/** Returns the reads of the database that failed. They show neither that a promote would work, nor that it would not. */
+function judgeDatabaseReads(
+  { standby }: ApplicationConfig,
+  evidence: VerdictEvidence,
+  placement: Placement | undefined,
+): readonly Reason[] {
+  const { lagWhy, promote } = evidence;
+  const toReasons = (what: string): Reason[] => [{ source: 'standby', verdict: 'unknown', what, fix: 'check again' }];
+  const refusal =
+    promote?.ok === false && promote.failure.code === 'database-unobservable' ? promote.failure : undefined;
+  // A caller with its own observation and no plan, such as a drill, checks the database itself.
+  if (placement?.writer?.known === false && (refusal !== undefined || evidence.placement === undefined))
+    return toReasons(`Muster cannot see the database from ${standby} (${placement.writer.why})`);
+  if (refusal !== undefined) return toReasons(refusal.sentence);
+  return lagWhy ? toReasons(`its replication lag cannot be read (${lagWhy})`) : [];
+}
+
+/** Names the workers, which no drill starts because jobs would run twice, and the work that no check searches for. */
+function describeUntriedWork({ services, workers }: ApplicationConfig): readonly VerdictPart[] {
+  const names = [...services.filter(isWorkerService), ...workers].map(({ name }) => name);
+  const workersText = `the ${names.length === 1 ? 'worker' : 'workers'} ${formatList(names, MAX_NAMED_WORKERS)}`;
+  return [
+    ...(names.length === 0 ? [] : [{ notChecked: `${workersText}, which only a move or a live drill starts` }]),
+    { notChecked: UNSEARCHED_WORK },
+  ];
+}
+
+function describeColdStandby(
+  app: ApplicationConfig,
+  placement: Placement | undefined,
+  drills: DrillResults | undefined,
+): readonly VerdictPart[] {
+  const names = listColdServices(app, placement).join(', ');
+  const last = drills?.lastStarted;
+  const lastText = last ? `a ${last.kind} last saw it healthy on ${last.at.slice(0, 10)}` : 'never started';
+  const lastStart = drills === undefined ? '' : ` (${lastText})`;
+  return names === '' ? [] : [{ notChecked: `${COLD_STANDBY_TEXT} of ${names}${lastStart}` }];
+}
+
+/** Returns whether an approved operation has ended since the check. The next check then begins within two minutes. */
+export const isReadinessOutdated = (checkedAt: string | undefined, operations: readonly Operation[]): boolean =>
+  checkedAt !== undefined && checkedAt < (operations.find(findApprovedRound)?.ended?.at ?? '');
+
+function judgeChecks(app: ApplicationConfig, evidence: VerdictEvidence, isHomeLost: boolean): readonly VerdictPart[] {
+  const { now, operations = [], records } = evidence;
+  if (evidence.readiness !== undefined) return judgeFindings(app, evidence.readiness, isHomeLost);
+  if (!records?.known) return [{ notChecked: 'the hourly checks' }];
+  const { readiness, readinessCheckedAt, selfTest } = records.value;
+  // If readiness has never run, count from the last self-test, which proves that Muster was deployed by then.
+  const dueSince = readinessCheckedAt ?? selfTest?.at ?? now;
+  const lateness = getElapsed_s(dueSince, now) > READINESS_OVERDUE_S ? [reportLateFunction('readiness', dueSince)] : [];
+  if (readiness.passed.length + readiness.findings.length === 0) return [...lateness, reportPendingChecks(now)];
+  if (!isReadinessOutdated(readinessCheckedAt, operations))
+    return [...lateness, ...judgeFindings(app, readiness, isHomeLost)];
+  // A move may have solved a problem, but only the next check shows that.
+  const { reasons } = joinVerdict(judgeFindings(app, withoutReplicationFindings(readiness), isHomeLost));
+  return [
+    ...lateness,
+    ...reasons.map((one): Reason => ({ ...one, verdict: 'unknown', what: `before the last move, ${one.what}` })),
+    { notChecked: 'the hourly checks, which have not run since the last move' },
+  ];
+}
+
+function reportPendingChecks(now: string): Reason {
+  const wait_minutes = (READINESS_MINUTE - new Date(now).getUTCMinutes() + 60) % 60;
+  const start = wait_minutes === 0 ? 'now' : `in ${formatCount(wait_minutes, 'minute')}`;
+  const fix = `look again after their next run, which starts ${start}`;
+  return { source: 'unseen', verdict: 'unknown', what: 'the hourly checks have not run yet', fix };
+}
+
+function judgeFindings({ home }: ApplicationConfig, readiness: Readiness, isHomeLost: boolean): readonly VerdictPart[] {
+  const findings = listStandbyFindings(readiness);
+  // Checks that are unknown only because home is lost do not count, since the standby exists for exactly that case.
+  const isOfOutage = (finding: ReadinessFinding): boolean => isHomeLost && isCausedByHome(finding, home);
+  return [
+    ...findings.map(
+      (finding): VerdictPart =>
+        isOfOutage(finding)
+          ? { notChecked: `${home}, which does not answer` }
+          : { ...finding, source: 'readiness', what: formatCommonCause(finding, findings) },
+    ),
+    ...(readiness.notChecked ?? []).map((notChecked) => ({ notChecked })),
+  ];
+}
+
+export function judgeSelfTest(last: VerdictRecords['selfTest'], now: string): readonly VerdictPart[] {
+  if (last === undefined) return [{ notChecked: DEPLOYMENT_TOPICS.selfTest }];
+  const advice = {
+    source: 'daily-test',
+    fix: 'run npx --no-install muster doctor, which says how to repeat it',
+  } as const;
+  if (last.outcome !== 'succeeded')
+    return [{ ...advice, verdict: 'fail', what: `the self-test of ${formatUtc(last.at)} failed: ${last.why}` }];
+  const age_hours = getElapsed_s(last.at, now) / 3600;
+  return age_hours > SELF_TEST_OVERDUE_HOURS
+    ? [{ ...advice, verdict: 'unknown', what: `no self-test has passed for ${Math.round(age_hours)} hours` }]
+    : [];
+}

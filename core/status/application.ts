@@ -1,0 +1,413 @@
+import type { ScheduledActionObserved } from '../aws/topology.ts';
+import type { ApplicationConfig, Config } from '../base/config/schema.ts';
+import { withManualAdvice } from '../base/manual-advice.ts';
+import { mayMove } from '../base/mode.ts';
+import type { Observed } from '../base/observed.ts';
+import { isNotFound, unknown } from '../base/observed.ts';
+import { listFindingSubjects } from '../checks/finding-ids.ts';
+import { findDispute } from '../data/dispute.ts';
+import { checkWriterRuns } from '../data/down-writer.ts';
+import { findNewestData, getDatabasesBySide, isStandbyDisposable } from '../data/newest-data.ts';
+import { isRebuildOnly } from '../data/rebuild.ts';
+import { formatJobs } from '../wording/jobs.ts';
+import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../operation/intent.ts';
+import { findMoveJobs } from '../operation/jobs.ts';
+import type { PersonLock } from '../events/events.ts';
+import { type Location, locateApplication } from '../operation/location.ts';
+import { findApprovedRound, type Operation } from '../operation/operation.ts';
+import { areUsersPromoted } from '../operation/rotation.ts';
+import { listControllers } from '../operation/set-back.ts';
+import { judgeReadiness, type VerdictRecords } from '../evidence/verdict/verdict.ts';
+import type { Mute } from '../evidence/mute.ts';
+import { withMoveWarning } from '../evidence/watch-findings.ts';
+import { listAllDrillLeftovers } from '../flows/drill-checks.ts';
+import {
+  type FollowUp,
+  listFollowUps,
+  withOldDatabaseState,
+  withoutMovedParts,
+  withoutOldWriter,
+  withoutRebuildAdvice,
+} from '../flows/follow-ups.ts';
+import { planPromote } from '../plan/assessment/assess-plan.ts';
+import {
+  mayUsersFail,
+  NO_FINDINGS,
+  type WatchedTopology,
+  type WatchFindings,
+} from '../plan/assessment/watch-findings.ts';
+import { describeIdleStandby } from '../plan/capacity/idle-standby.ts';
+import { findRegionChosenByHand, mayAdoptMove } from '../plan/placement/moved-by-hand.ts';
+import { describeTwoWriters } from '../plan/placement/old-writer.ts';
+import type { Placement } from '../plan/placement/placement.ts';
+import { isPromoteComplete } from '../plan/placement/promoted.ts';
+import { toPlacement } from '../plan/placement/to-placement.ts';
+import type { Topology } from '../plan/placement/topology.ts';
+import { isOutage, summarizeUsers } from '../plan/placement/users.ts';
+import { isMove, type PlanResult } from '../plan/plan.ts';
+import { findJobRoute } from '../reconciler/job-route.ts';
+import { getPhase } from '../slack/messages/state.ts';
+import { diagnoseUsers } from '../steps/diagnosis/doubts.ts';
+import { findLastWriter } from '../steps/promote-database/last-writer.ts';
+import { getAwayFromHomeSince } from '../steps/report/failback-summary.ts';
+import { findLastMove } from '../steps/switch-traffic/moved.ts';
+import { isDatabaseEndpointVerified } from '../steps/verify/detached-database.ts';
+import { explainStandingHold } from '../watch/armed/decide.ts';
+import type {
+  ApplicationState,
+  ApplicationStatus,
+  DnsAnswer,
+  HealthCheckStatus,
+  OperationStatus,
+  PromoteStatus,
+} from './data.ts';
+import { buildDatabaseStatus, isReplicating } from './database.ts';
+import { buildEntranceStatus } from './entrances.ts';
+import { buildFenceStatus, limitFenceToMode } from './fence.ts';
+import { buildHomeStatus, buildUsersStatus, toRepairsField } from './health.ts';
+import {
+  buildDrillsStatus,
+  buildReadinessStatus,
+  buildWatchStatus,
+  type StatusLedgerRecords,
+} from './ledger-records.ts';
+import { toMoveEstimate, toRefusalData } from './move.ts';
+import { summarizeMoveDurations } from './move-durations.ts';
+import { isPromoted } from './move-facts.ts';
+import { buildRecordObstacles, failsInStandby, findHomeDatabaseDown, findOutageObstacles } from './obstacles.ts';
+import { formatPhase, isAwaitingDecision } from './operation.ts';
+import { addPagesFailingAtHome } from './pages.ts';
+import { withPlainText } from './plain-text.ts';
+import { toRotationStatus } from './rotation.ts';
+import {
+  listScheduleStatuses,
+  listServiceStatuses,
+  listShortServicesAfterMove,
+  listUnobservedSchedules,
+} from './services.ts';
+import { toSwitchStatuses } from './switches-line.ts';
+import { buildTrafficStatus } from './traffic.ts';
+
+/** The observation of one application, and its records in the ledger. */
+export interface ApplicationStatusInput {
+  readonly topology: Topology;
+  /** Newest first. */
+  readonly recentOperations: readonly Operation[];
+  readonly locks?: readonly PersonLock[];
+  readonly mute?: Mute | undefined;
+  /** The follow-ups that people have not dismissed. Defaults to all follow-ups of `recentOperations`. */
+  readonly followUps?: readonly FollowUp[];
+  /** The applications that share a database with this one, and have followed its promote. */
+  readonly movedPartners?: readonly string[];
+  /** Link to the message of the newest operation. Undefined if there is none, or if Muster did not look for it. */
+  readonly messageUrl?: string | undefined;
+  /** True in a list of applications, which checks each of them only once. */
+  readonly isInList?: boolean;
+  readonly details?: DetailedObservation | undefined;
+  readonly records?: StatusLedgerRecords | undefined;
+  /** The records that the verdict needs. The status list reads only this subset. Undefined without a ledger. */
+  readonly verdictRecords: Observed<VerdictRecords> | undefined;
+  /** Why the ledger could not be read. Then `recentOperations` and `locks` are empty. */
+  readonly ledgerError?: string | undefined;
+  readonly now: string;
+}
+
+/** Extra observations, which are made only for the status of a single application. */
+export interface DetailedObservation {
+  readonly dnsAnswers: readonly DnsAnswer[];
+  readonly healthCheck: HealthCheckStatus | null;
+  /** The scheduled actions of home's services. The standby's are already read for the plan. */
+  readonly homeSchedules: Observed<readonly ScheduledActionObserved[]>;
+}
+
+const isBackInUse = (
+  fencedRegion: string | undefined,
+  app: ApplicationConfig,
+  topology: WatchedTopology,
+  placement: Placement,
+): boolean =>
+  findRegionChosenByHand(app, placement) === fencedRegion ||
+  (fencedRegion === app.standby && isReplicating(topology, app) === true);
+
+function isHomeDatabaseGone(topology: WatchedTopology): boolean {
+  const { home } = getDatabasesBySide(topology);
+  return home.known ? ['deleting', 'creating'].includes(home.value.status) : isNotFound(home);
+}
+
+/** Adds the finding that decides a promote's loss, because a list of applications reads no earlier evidence. */
+function withUncopiedDatabase(topology: WatchedTopology, { verdictRecords }: ApplicationStatusInput): WatchedTopology {
+  const findings = verdictRecords?.known ? verdictRecords.value.readiness.findings : [];
+  const [uncopiedDatabase] = listFindingSubjects(findings, 'home-database');
+  return uncopiedDatabase ? { ...topology, earlier: { ...topology.earlier, uncopiedDatabase } } : topology;
+}
+
+export function buildApplicationStatus(
+  app: ApplicationConfig,
+  config: Config,
+  input: ApplicationStatusInput,
+): ApplicationStatus {
+  const { recentOperations, details, ledgerError, records, verdictRecords } = input;
+  const findings = verdictRecords?.known ? verdictRecords.value.findings : NO_FINDINGS;
+  const topology = toWatchedTopology(input, config, findings);
+  const placement = toPlacement(topology, app);
+  const observedUsers = diagnoseUsers(
+    summarizeUsers(placement),
+    recentOperations.find(({ plan }) => isMove(plan)),
+  );
+  const users = buildUsersStatus(topology, placement, observedUsers, app);
+
+  const dispute = findDispute(app, topology);
+  const writerDown = checkWriterRuns(app, topology, 'standby');
+  const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
+  const isRebuilding = runningOperation !== undefined && isRebuildOnly(runningOperation.plan);
+  const decidingOperation = findDecidingOperation(recentOperations.slice(isRebuilding ? 1 : 0));
+  const twoWriters =
+    runningOperation === undefined
+      ? describeTwoWriters(placement, app, topology, listControllers(decidingOperation))
+      : undefined;
+
+  const recordedFenceHolder = findFenceHolder(recentOperations);
+  const fencedRegion = recordedFenceHolder?.plan.from;
+  // In a mode below `move`, the reconciler never lifts a fence. Hide the fence once people have put its region back
+  // into use, so that the status does not tell them to stop that region.
+  const isFenceOutdated = !mayMove(app) && !twoWriters && isBackInUse(fencedRegion, app, topology, placement);
+  const followUps = (input.followUps ?? listFollowUps(recentOperations, [], app, input.now))
+    .filter(({ kind }) => kind !== 'fence' || !isFenceOutdated)
+    .flatMap((followUp) =>
+      withoutMovedParts(
+        followUp,
+        verdictRecords?.known ? verdictRecords.value.readiness : undefined,
+        input.movedPartners,
+      ),
+    );
+
+  const promote = withManualAdvice(
+    planPromote(topology.application, app, withUncopiedDatabase(topology, input)),
+    topology.application,
+    app,
+  );
+  const location = locateApplication(app, recentOperations, placement);
+  const isServed = observedUsers.canWrite === 'all' && !twoWriters;
+  const shortServices =
+    promote.ok && isServed ? listShortServicesAfterMove(topology, app, location, decidingOperation) : [];
+  const database = buildDatabaseStatus(topology, app);
+  const isPromoteAbsent = topology.intendedRegion !== app.standby && shortServices.length === 0;
+  const idleStandby = isPromoteAbsent ? describeIdleStandby(placement, app) : undefined;
+
+  const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
+    application: topology.application,
+    ...(app.mode && { mode: app.mode }),
+    at: topology.at,
+    verdict: judgeReadiness(app, {
+      now: input.now,
+      records: ledgerError === undefined ? verdictRecords : unknown(ledgerError),
+      placement,
+      earlier: topology.earlier,
+      promote,
+      isInList: input.isInList,
+      lagWhy: topology.home.verdict === 'healthy' && database?.writer === app.home ? database.lagWhy : undefined,
+      operations: recentOperations,
+    }),
+    home: buildHomeStatus(topology, app, observedUsers),
+    standby: {
+      ...buildStandbyStatus(topology, app, decidingOperation),
+      ...toRotationStatus(placement, app, findings),
+    },
+    traffic: {
+      ...buildTrafficStatus(topology, placement, app, details?.dnsAnswers),
+      ...buildEntranceStatus(placement, app, findings),
+    },
+    users: addPagesFailingAtHome(users, runningOperation),
+    operation: runningOperation === undefined ? null : buildOperationStatus(runningOperation, config, input),
+    locks: input.locks ?? [],
+    ...(input.mute && { mute: input.mute }),
+    promote: buildPromoteStatus(promote),
+    database,
+    ...(twoWriters && {
+      twoWriters: dispute
+        ? twoWriters.says
+        : `${twoWriters.says} ${withManualAdvice(twoWriters.next, topology.application, app)}`,
+    }),
+    ...(dispute && runningOperation === undefined && { dispute: { why: dispute.sentence, next: dispute.next } }),
+    ...(writerDown && { writerDown: { why: writerDown.sentence, next: writerDown.next } }),
+    homeDatabaseDown: findHomeDatabaseDown(placement, app),
+    ...(verdictRecords?.known && buildRecordObstacles(app, topology, verdictRecords.value, isOutage(users))),
+    ...(!twoWriters &&
+      promote.ok &&
+      failsInStandby(app, topology, decidingOperation, location) && { failsInStandby: true }),
+    ...findOutageObstacles(app, topology, decidingOperation, {
+      users,
+      location,
+      hasTwoWriters: twoWriters !== undefined,
+    }),
+    ...describeMovesByHand(app, topology, location),
+    services: [
+      ...listServiceStatuses(app.home, topology.homeServices, app),
+      ...listServiceStatuses(app.standby, topology.standbyServices, app),
+    ],
+    schedules: [
+      ...listScheduleStatuses(app.home, details?.homeSchedules),
+      ...listScheduleStatuses(app.standby, topology.standbySchedules),
+    ],
+    schedulesUnseen: [
+      ...listUnobservedSchedules(app.home, details?.homeSchedules),
+      ...listUnobservedSchedules(app.standby, details === undefined ? undefined : topology.standbySchedules),
+    ],
+    healthCheck: details?.healthCheck ?? null,
+    ...(placement.switches && { switches: toSwitchStatuses(placement.switches) }),
+    fence: isFenceOutdated ? null : limitFenceToMode(buildFenceStatus(recordedFenceHolder, followUps), app),
+    awaySince: findAwaySince(topology, app, decidingOperation),
+    ...(shortServices.length > 0 && { shortServices }),
+    ...(idleStandby && { idleStandby }),
+    ...toRepairsField(placement, app),
+    followUps: updateFollowUps(followUps, app, topology, {
+      placement,
+      users: observedUsers,
+      isRebuilding,
+      hasTwoWriters: twoWriters !== undefined,
+    }),
+    ...toJobsField(recentOperations, app, input.now),
+    leftovers: listAllDrillLeftovers(recentOperations),
+    unread: input.ledgerError ?? null,
+    drills: records === undefined ? null : buildDrillsStatus(topology.application, config, records, input.now),
+    readiness: records === undefined ? null : buildReadinessStatus(records, recentOperations),
+    watch: records === undefined ? null : buildWatchStatus(records),
+    ...(app.armed && { armed: app.armed }),
+    measured: summarizeMoveDurations(recentOperations, app.standby),
+  };
+
+  const state = getState(partialStatus);
+  const readinessFindings = partialStatus.readiness?.isOutdated ? [] : (records?.readiness.findings ?? []);
+  const armedHold = explainStandingHold(app, readinessFindings, {
+    isBackByHand: partialStatus.isBackByHand,
+    homeLostSince: topology.since?.homeLost,
+    checkedAt: records?.readinessCheckedAt,
+    isSigningFailing: records?.signingFailure !== undefined,
+    didStandbyFailLastCheck: records?.findings.didStandbyFailLastCheck,
+    now: input.now,
+  });
+
+  return withPlainText({ ...partialStatus, state, ...(armedHold && { armedHold }) });
+}
+
+const describeMovesByHand = (
+  app: ApplicationConfig,
+  topology: Topology,
+  location: Location,
+): Pick<ApplicationStatus, 'isBackByHand' | 'isMovedByHand'> => ({
+  ...(mayAdoptMove(app, topology) && isPromoteComplete(app, topology) && { isMovedByHand: true }),
+  ...(location === 'back-by-hand' && { isBackByHand: true }),
+});
+
+function toWatchedTopology(input: ApplicationStatusInput, config: Config, findings: WatchFindings): WatchedTopology {
+  const { recentOperations } = input;
+  return {
+    ...input.topology,
+    approvalTime_s: config.approvals.promote.expires_minutes * 60,
+    findings: withMoveWarning(findings, recentOperations),
+    lastMove: findLastMove(recentOperations),
+    lastWriter: findLastWriter(recentOperations),
+    isLedgerUnread: input.ledgerError !== undefined,
+    intendedRegion: findIntendedRegion(recentOperations),
+    wereUsersPromoted: areUsersPromoted(recentOperations),
+    isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
+  };
+}
+
+function toJobsField(
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+  now: string,
+): Pick<ApplicationStatus, 'jobs'> {
+  const route = findJobRoute(newestFirst, app, Date.parse(now));
+  const jobs = route && findMoveJobs(route.move, app);
+  return jobs === undefined ? {} : { jobs: formatJobs(jobs) };
+}
+
+/** Corrects the ledger's follow-ups by what the status has observed. */
+function updateFollowUps(
+  followUps: readonly FollowUp[],
+  app: ApplicationConfig,
+  topology: WatchedTopology,
+  seen: {
+    readonly placement: Placement;
+    readonly users: Pick<ApplicationStatus['users'], 'regions'>;
+    readonly isRebuilding: boolean;
+    readonly hasTwoWriters: boolean;
+  },
+): readonly FollowUp[] {
+  const { hasTwoWriters, isRebuilding, placement, users } = seen;
+  const mayRebuild = ({ region }: FollowUp): boolean =>
+    region === app.standby
+      ? isStandbyDisposable(app, topology) && !users.regions.includes(region)
+      : findNewestData(app, topology).holder === 'standby' && checkWriterRuns(app, topology, 'standby') === undefined;
+  const isOldWriterGone = isHomeDatabaseGone(topology);
+  // The ledger records a missing standby only at the end of an operation. Drop that follow-up if the database is
+  // replicating again, or is being rebuilt.
+  return followUps
+    .filter(({ kind }) => kind !== 'standby' || (isReplicating(topology, app) !== true && !isRebuilding))
+    .map((followUp) => (isOldWriterGone ? withoutOldWriter(followUp) : followUp))
+    .map((followUp) => (!hasTwoWriters && mayRebuild(followUp) ? followUp : withoutRebuildAdvice(followUp)))
+    .map((followUp) => withOldDatabaseState(followUp, placement, topology.findings));
+}
+
+function getState(status: Omit<ApplicationStatus, 'says' | 'state'>): ApplicationState {
+  const { fence, operation, home, standby, twoWriters, users, verdict } = status;
+  if (twoWriters !== undefined || (fence !== null && !fence.isConfirmed && !fence.isOpenForUsers)) return 'unfenced';
+  if (operation !== null) return operation.needsPeople ? 'waiting' : 'moving';
+  const isAway = isPromoted(status);
+  if (mayUsersFail(users) && (isAway || home.verdict === 'healthy' || home.lacksRights)) return 'down';
+  if (isAway) return standby.follows === false ? 'no-standby' : 'away';
+  if (home.verdict === 'lost') return 'home-lost';
+  if (home.verdict === 'impaired' && !home.lacksRights) return 'home-impaired';
+  if (standby.rotation === 'out') return 'standby-out';
+  return verdict.answer === 'ready' ? 'ready' : 'not-ready';
+}
+
+function buildStandbyStatus(
+  topology: Topology,
+  app: ApplicationConfig,
+  decidingOperation: Operation | undefined,
+): ApplicationStatus['standby'] {
+  const hasFollower = isReplicating(topology, app);
+  const report = decidingOperation?.ended?.report;
+  const missingSince = hasFollower === false ? (report?.noStandbySince ?? null) : null;
+  return { region: app.standby, follows: hasFollower, missingSince };
+}
+
+function findAwaySince(
+  { flag, traffic }: Topology,
+  app: ApplicationConfig,
+  decidingOperation: Operation | undefined,
+): string | null {
+  // A missing S3 failover flag means that people have undone the promote by hand.
+  if (flag?.known === true && !flag.value) return null;
+  const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby';
+  return isRoutedToStandby && decidingOperation?.plan.to === app.standby
+    ? getAwayFromHomeSince(decidingOperation)
+    : null;
+}
+
+function buildOperationStatus(
+  operation: Operation,
+  config: Config,
+  { now, messageUrl }: ApplicationStatusInput,
+): OperationStatus {
+  const phase = getPhase(operation, config, now);
+  return {
+    id: operation.id,
+    kind: operation.plan.kind,
+    requester: config.people[operation.request.requester]?.name ?? operation.request.requester,
+    requestedAt: operation.request.requestedAt ?? operation.request.draftedAt,
+    now: formatPhase(operation, phase, now),
+    needsPeople: isAwaitingDecision(phase),
+    ...(findApprovedRound(operation) === undefined && { isUnapproved: true }),
+    url: messageUrl ?? null,
+  };
+}
+
+function buildPromoteStatus(result: PlanResult): PromoteStatus {
+  return result.ok
+    ? { ready: true, ...toMoveEstimate(result.value.plan, result.value.facts) }
+    : { ready: false, ...toRefusalData(result.failure) };
+}

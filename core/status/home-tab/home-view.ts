@@ -1,0 +1,67 @@
+import type { Config } from '../../base/config/schema.ts';
+import type { Identity } from '../../base/people.ts';
+import * as kit from '../../wording/block-kit.ts';
+import { buildBoard } from '../board/board.ts';
+import { renderBoard } from '../board/board-message.ts';
+import { toBoardEntry, toUnreadEntry } from '../board/entry.ts';
+import { isAsBadAs } from '../board/states.ts';
+import { renderApplicationButton } from '../buttons.ts';
+import { formatNextDrill } from '../drill-dates.ts';
+import { formatPastTime } from '../headline.ts';
+import { toOverviewBoardFacts } from './board-facts.ts';
+import type { ApplicationOverview, UnreadOverview } from './overview.ts';
+import { listQuestions } from './questions.ts';
+
+export const REFRESH_HOME_ACTION = 'run:refresh-home';
+
+const MAX_QUESTIONS = 10;
+
+/**
+ * The Home tab for people who are not in muster.yaml. It names no application or person, because guests and people from
+ * other companies can open the tab.
+ */
+export const UNLISTED_HOME_VIEW: kit.HomeView = {
+  type: 'home',
+  blocks: [
+    kit.section('Muster moves applications out of a lost AWS region, and back.'),
+    kit.section(
+      'Only the people in `muster.yaml` see applications here. Slack guests see none. Ask the team that runs Muster to add you.',
+    ),
+  ],
+};
+
+/** Returns the Home tab of a listed person: their open questions, then the board. Pure. */
+export function renderHomeView(
+  overviews: readonly (ApplicationOverview | UnreadOverview)[],
+  reader: Identity,
+  config: Config,
+  now: string,
+): kit.HomeView {
+  const readOverviews = overviews.flatMap((overview) => ('why' in overview ? [] : [overview]));
+  const questions = listQuestions(readOverviews, reader, config, now);
+
+  const entries = overviews.flatMap((overview) => {
+    if (!('why' in overview)) return toBoardEntry(toOverviewBoardFacts(overview, config, now));
+    const app = config.applications[overview.application];
+    return app ? toUnreadEntry(overview.application, app, overview.why) : [];
+  });
+  const [oldestAt] = readOverviews.flatMap(({ users }) => users?.at ?? []).toSorted();
+  const age =
+    oldestAt === undefined ? `as of ${formatPastTime(now, now)}` : `the oldest of ${formatPastTime(oldestAt, now)}`;
+  // A drill that is due has a row, and an outage leaves no time for one.
+  const hasRoomForDrill = entries.every(({ state }) => state !== 'drill-due' && !isAsBadAs(state, 'may-be-down'));
+  const nextDrill = hasRoomForDrill ? formatNextDrill(readOverviews) : undefined;
+  const subtitle = `From Muster’s records, ${age}. This tab does not update by itself. \`/dr status\` checks now.${nextDrill ? ` ${nextDrill}` : ''}`;
+
+  return {
+    type: 'home',
+    blocks: [
+      ...(questions.length === 0 ? [] : [kit.header('Waiting for you'), ...questions.slice(0, MAX_QUESTIONS).flat()]),
+      ...(questions.length > MAX_QUESTIONS
+        ? [kit.context(`${questions.length - MAX_QUESTIONS} more wait in <#${config.slack.channel}>.`)]
+        : []),
+      ...renderBoard(buildBoard(entries, config), now, subtitle),
+      ...kit.actions([renderApplicationButton(REFRESH_HOME_ACTION, 'Refresh')]),
+    ],
+  };
+}

@@ -1,0 +1,66 @@
+import type { VerdictRecords } from '../../../core/evidence/verdict/verdict.ts';
+import {
+  type ApplicationOverview,
+  buildOverview,
+  type OverviewRecords,
+  type UnreadOverview,
+} from '../../../core/status/home-tab/overview.ts';
+import { tryCallWithin } from '../../base/wait-budget.ts';
+import { createVerdictReader, withSigningTest } from '../../evidence/verdict-records.ts';
+import type { QueryContext } from '../../slack/commands/query.ts';
+import { readMovedPartners } from '../moved-partners.ts';
+import { loadStatusOperations, STATUS_OPERATION_COUNT } from '../status.ts';
+import { loadStatusRecords } from '../status-records.ts';
+
+const READ_TIMEOUT_MS = 8_000;
+/** Above `size` applications, read only `operationCount` recent operations of each, as the reconciler does. */
+const FLEET = { size: 10, operationCount: 5 };
+
+/** Returns an overview of each application, in the order of `names`. Uses only the ledger and its key, and probes no region. */
+export async function loadOverviews(
+  context: QueryContext,
+  names: readonly string[],
+): Promise<readonly (ApplicationOverview | UnreadOverview)[]> {
+  const { config } = context;
+  const operationCount = names.length > FLEET.size ? FLEET.operationCount : STATUS_OPERATION_COUNT;
+  const readVerdictRecords = withSigningTest(context.ledger, createVerdictReader(context.ledger));
+  const loaded = await Promise.all(
+    names.map(async (application) => {
+      const app = config.applications[application];
+      if (app === undefined) return { application, why: 'muster.yaml does not have it' };
+      const result = await tryCallWithin(
+        READ_TIMEOUT_MS,
+        'DynamoDB',
+        loadRecords(context, application, operationCount, readVerdictRecords(application, app)),
+      );
+      return result.ok ? { application, app, records: result.value } : { application, why: result.failure.text };
+    }),
+  );
+
+  // Findings name times, and only equal findings are shown together.
+  const now = new Date().toISOString();
+  return loaded.map((one) =>
+    one.why === undefined ? buildOverview(one.application, one.app, config, one.records, now) : one,
+  );
+}
+
+async function loadRecords(
+  context: QueryContext,
+  name: string,
+  operationCount: number,
+  pendingVerdictRecords: Promise<VerdictRecords>,
+): Promise<OverviewRecords> {
+  const { ledger } = context;
+  const pendingOperations = loadStatusOperations(ledger, name, operationCount);
+  const [{ recentOperations, earlierMoves, lockEvents, messageUrl }, records] = await Promise.all([
+    pendingOperations,
+    loadStatusRecords(
+      context,
+      name,
+      pendingOperations.then((loaded) => loaded.recentOperations),
+      pendingVerdictRecords,
+    ),
+  ]);
+  const movedPartners = await readMovedPartners(ledger, recentOperations);
+  return { operations: recentOperations, earlierMoves, messageUrl, lockEvents, records, movedPartners };
+}

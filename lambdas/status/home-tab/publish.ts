@@ -1,0 +1,19 @@
+import { findIdentity } from '../../../core/base/people.ts';
+import { renderHomeView, UNLISTED_HOME_VIEW } from '../../../core/status/home-tab/home-view.ts';
+import { logError } from '../../base/log.ts';
+import { checkListedReader, type RequestContext } from '../../slack/context.ts';
+import { loadOverviews } from './load-overviews.ts';
+
+/**
+ * Publishes a user's Home tab. Guests and unlisted users get a placeholder, because Slack would otherwise keep showing
+ * their last view.
+ */
+export async function publishHomeTab(context: RequestContext, user: string): Promise<void> {
+  const { config, slack } = context;
+  const reader = (await checkListedReader(context, user)) === undefined ? findIdentity(config, user) : undefined;
+  const overviews = reader && (await loadOverviews(context, Object.keys(config.applications)));
+  const view =
+    reader && overviews ? renderHomeView(overviews, reader, config, new Date().toISOString()) : UNLISTED_HOME_VIEW;
+  const result = await slack.publishView(user, view);
+  if (!result.ok) logError('Slack did not take the Home tab', { why: JSON.stringify(result.failure) });
+}
