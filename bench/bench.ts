@@ -11,7 +11,7 @@ import { measureCases, parseCases } from './lambda/cases.ts';
 import { formatResults } from './lambda/results.ts';
 import { formatLostRows, measureLostRows } from './lost-rows.ts';
 import { ordersText, plannedOrders } from './orders.ts';
-import { formatPage, measurePage } from './page.ts';
+import { formatPage, measurePage } from './browser.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
 const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]

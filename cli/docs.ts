@@ -2,14 +2,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { failbackOperation } from '../core/flows/failback.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 import { renderSecurityPage } from '../scripts/changing-rights.ts';
-import { renderChecksPage } from '../scripts/checks-page.ts';
+import { renderChecksPage } from '../scripts/checks-reference.ts';
 import { configurationPage } from '../scripts/configuration.ts';
 import { renderFlowDiagram } from '../scripts/flow-diagram.ts';
 import { replaceSection } from '../scripts/markdown.ts';
 import { rightsPage } from '../scripts/rights.ts';
 import { configSchema, SCHEMA_FILE } from '../scripts/schema.ts';
 import { stepsPage } from '../scripts/steps.ts';
-import { renderCommandsPage } from './commands-page.ts';
+import { renderCommandsPage } from './commands-reference.ts';
 
 /** The generated documentation files. Each function takes the current text, and keeps its handwritten sections. */
 export const GENERATED_PAGES: Readonly<Record<string, (page: string) => string | Promise<string>>> = {

@@ -1,6 +1,6 @@
 import type { DatabaseConfig } from '../base/config/schema.ts';
 import type { CheckContext, ReadinessCheck } from '../checks/check.ts';
-import { isStandbyClusterWriter } from './aurora-global/checks/parted-clusters.ts';
+import { isStandbyClusterWriter } from './aurora-global/checks/cluster-divergence.ts';
 import { isStandbyInstanceWriter } from './rds-replica/checks.ts';
 
 const WRITER_TESTS: Readonly<Record<DatabaseConfig['kind'], (context: CheckContext) => Promise<boolean>>> = {

@@ -33,7 +33,7 @@ import { getExecutedPlan } from '../steps/promote-database/executed-plan.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
 import { isStandbyDetachedBy } from '../steps/verify/detached-database.ts';
-import { listFailedPages } from '../steps/verify/failed-pages.ts';
+import { listFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import { type BackupFollowUp, getBackupListedUntil_ms, listBackupFollowUps } from './backup-follow-ups.ts';
 import { type JobsFollowUp, listJobsFollowUps } from './job-follow-ups.ts';

@@ -7,7 +7,7 @@ import type { Operation } from '../operation/operation.ts';
 import type { StepId } from '../base/step-rules.ts';
 import { SHARED_CACHE_TEXT } from '../steps/promote-caches/definition.ts';
 import { hasCapacityNote, isLeftBehind, listSkippedServices } from '../steps/scale-out/skipped.ts';
-import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';
+import { wereLateWorkersStarted } from '../steps/switch-workers/worker-starts.ts';
 
 /**
  * Steps that people must finish by hand after a skip. Skipped traffic, copies and infrastructure code have separate

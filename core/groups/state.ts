@@ -16,11 +16,11 @@ import { findWaveStage } from '../operation/groups/wave-stages.ts';
 import type { OperationOutcome } from '../events/events.ts';
 import { getCurrentRound, type Operation } from '../operation/operation.ts';
 import { findPendingAbort } from '../operation/stall.ts';
-import { isWriterBackInOldRegion } from '../operation/writer-back.ts';
+import { isWriterBackInOldRegion } from '../operation/writer-reversal.ts';
 import { listNextActions, type NextAction } from '../slack/messages/next-action.ts';
 import { findOpenApproval, getPhase } from '../slack/messages/state.ts';
 import { isWaitingForWave } from '../steps/preflight/wave-wait.ts';
-import { listFailedPages } from '../steps/verify/failed-pages.ts';
+import { listFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { listMoves } from './own-moves.ts';
 import type { GroupView } from './view.ts';
 

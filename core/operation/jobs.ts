@@ -7,7 +7,7 @@ import { getApprovedApp } from '../plan/terms.ts';
 import { findIntentHolder, isBackHomeWithoutFailback } from './intent.ts';
 import type { Operation } from './operation.ts';
 import type { JobsNote } from '../events/notes.ts';
-import { isWriterBackInOldRegion } from './writer-back.ts';
+import { isWriterBackInOldRegion } from './writer-reversal.ts';
 
 /** What the ledger knows of the jobs that a move has left in one region. */
 export interface MoveJobs {

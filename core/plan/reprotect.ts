@@ -6,7 +6,7 @@ import { err, ok } from '../base/result.ts';
 import { getOtherSide, type Side } from '../base/side.ts';
 import type { RebuildPlan } from '../data/database-plan.ts';
 import { findDispute } from '../data/dispute.ts';
-import { checkWriterRuns } from '../data/down-writer.ts';
+import { checkWriterRuns } from '../data/writer-status.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { checkMayDelete } from '../data/manual-deletion.ts';
 import { toHomeFacts } from './placement/home.ts';

@@ -14,11 +14,11 @@ import type { Operation } from '../operation/operation.ts';
 import { hasSetRotation } from '../operation/rotation.ts';
 import { getStepData } from '../runner/step-data.ts';
 import { planRollback } from '../operation/undo.ts';
-import { hasBegunUserMove } from '../operation/writer-back.ts';
+import { hasBegunUserMove } from '../operation/writer-reversal.ts';
 import { findBake } from '../slack/bake.ts';
 import { findInterruption } from '../steps/interruption.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';
-import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';
+import { wereLateWorkersStarted } from '../steps/switch-workers/worker-starts.ts';
 
 /**
  * Returns the next operation to roll back, which ended without a move. The newest goes first, so that the oldest state

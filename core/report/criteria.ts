@@ -10,7 +10,7 @@ import { isMove } from '../plan/plan.ts';
 import { areWritesUntried } from '../plan/untried-writes.ts';
 import { formatOutageSentence } from '../slack/messages/measured.ts';
 import { findIsolationResult } from '../steps/isolate/result.ts';
-import { describeFailedPages } from '../steps/verify/failed-pages.ts';
+import { describeFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { stripMrkdwn } from './strip-mrkdwn.ts';
 
 /** A target, the measured value, and how it was measured. */

@@ -29,7 +29,7 @@ import { formatFenceVerdict, formatStandbyState } from '../slack/messages/root-e
 import { formatLocations, getPlannedAt } from '../slack/messages/state.ts';
 import { getExecutedPlan } from '../steps/promote-database/executed-plan.ts';
 import { getAwayFromHomeSince } from '../steps/report/failback-summary.ts';
-import { describeFailedPages } from '../steps/verify/failed-pages.ts';
+import { describeFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import { formatLockOverrideLines } from '../slack/messages/locks-message.ts';
 import type { OperationReport, ReportContext } from './content.ts';

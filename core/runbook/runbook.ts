@@ -1,5 +1,5 @@
 import type { Config } from '../base/config/schema.ts';
-import { renderRunbookPage } from './page.ts';
+import { renderRunbookPage } from './instructions.ts';
 import { renderRunbookScripts } from './scripts.ts';
 
 export interface RunbookFile {

@@ -7,7 +7,7 @@ import { formatDuration } from '../wording/text.ts';
 import { hasReachedGoal } from '../operation/goal-state.ts';
 import type { EventData } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
-import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } from '../operation/writer-back.ts';
+import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } from '../operation/writer-reversal.ts';
 import type { StepDefinition } from './step-definition.ts';
 import { secondsSince } from '../operation/waiting.ts';
 

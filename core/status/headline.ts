@@ -30,7 +30,7 @@ import {
   mayRollbackHelp,
   type StatusFacts,
 } from './move-facts.ts';
-import { describePageFailure } from './pages.ts';
+import { describePageFailure } from './smoke-tests.ts';
 import { formatRotationAdvice } from './rotation.ts';
 
 const HALF_DAY_S = 12 * 3_600;

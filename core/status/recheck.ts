@@ -3,7 +3,7 @@ import { listPlanDoubts } from '../evidence/verdict/plan-doubts.ts';
 import { PENDING_RECHECK } from '../events/verdict.ts';
 import { planPromote } from '../plan/assessment/assess-plan.ts';
 import { NO_FINDINGS } from '../plan/assessment/watch-findings.ts';
-import { isStandbyCutShort } from '../plan/health/cut-short.ts';
+import { isStandbyCutShort } from '../plan/health/standby-recheck.ts';
 import { toPlacement } from '../plan/placement/to-placement.ts';
 import type { ApplicationStatusInput } from './application.ts';
 import type { ApplicationStatus } from './data.ts';

@@ -35,7 +35,7 @@ import type { FailingRegion } from './both-regions.ts';
 import { findFailingRegion } from './both-regions.ts';
 import { findFailedChecks } from './failed-checks.ts';
 import type { RecordObstacles } from './record-obstacles.ts';
-import { describeSetBack } from './set-back.ts';
+import { describeSetBack } from './reverted-changes.ts';
 import { findWriteAdvice, listTestWriteProbes } from './writes.ts';
 
 /**
@@ -219,7 +219,7 @@ export function collectWatchEvidence(
   const hasFailedCheck =
     evaluateHomePart('frontDoor', probes) !== 'healthy' && findFailedChecks(placement, intendedRegion) !== undefined;
   const setBack = isAway ? describeSetBack(placement, app) : undefined;
-  // After a promote, a low count has its own alert (set-back.ts). `failingRegion` names the capacity too.
+  // After a promote, a low count has its own alert (reverted-changes.ts). `failingRegion` names the capacity too.
   const idleStandby = (isAway && mayMove(app)) || failingRegion ? undefined : describeIdleStandby(placement, app);
 
   return {

@@ -14,7 +14,7 @@ import { correctForFailingShare } from './failing-share.ts';
 import { findLastingOutage, markIfLasting } from './lasting-outage.ts';
 import { findCoveringMute, findMuteChange, type Maintenance } from './muted-outage.ts';
 import { type AvailabilityChange, getBelievedAvailability, getReportedAvailability } from './notifications.ts';
-import { findOutageSpreadToAllUsers } from './spread-outage.ts';
+import { findOutageSpreadToAllUsers } from './outage-scope.ts';
 import type { WatchContext } from './watch-context.ts';
 import { findLastingWriteFailure, findWriteChange } from './write-change.ts';
 

@@ -7,7 +7,7 @@ import { collectWatchEvidence, type WatchEvidence } from './availability.ts';
 import { findMoveObstacle } from './move-obstacle.ts';
 import type { WatchUpdate } from './notifications.ts';
 import { getProbeFacts } from './probe-text.ts';
-import { findSetBackTool } from './set-back.ts';
+import { findSetBackTool } from './reverted-changes.ts';
 
 type Evidence = Omit<WatchEvidence, 'looked'> & { readonly users?: UsersObserved };
 type Regions = Pick<ApplicationConfig, 'home' | 'standby'>;

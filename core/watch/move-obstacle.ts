@@ -4,7 +4,7 @@ import { isNotFound } from '../base/observed.ts';
 import { formatRefusal, type Refusal } from '../base/refusals.ts';
 import type { PromoteFacts } from '../data/database-plan.ts';
 import { findDispute } from '../data/dispute.ts';
-import { checkWriterRuns } from '../data/down-writer.ts';
+import { checkWriterRuns } from '../data/writer-status.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { findNewestData, getDatabasesBySide } from '../data/newest-data.ts';
 import { evaluateHomeSamples } from '../plan/placement/home.ts';

@@ -6,7 +6,7 @@ import {
   ElasticLoadBalancingV2Client,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/clients.ts';
-import { readJoinedPages } from '../base/pages.ts';
+import { readJoinedPages } from '../base/pagination.ts';
 
 interface Target {
   /** An instance, or the address of a task. */

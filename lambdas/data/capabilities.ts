@@ -20,7 +20,7 @@ import { readKmsKeyState } from '../aws/key-state.ts';
 import { getRdsClient } from '../aws/rds.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { isNotFoundError } from '../base/errors.ts';
-import { readJoinedPages } from '../base/pages.ts';
+import { readJoinedPages } from '../base/pagination.ts';
 
 /** Reads the engine versions, instance classes, groups, keys and quotas needed to create this database in a region. */
 export async function readRegionCapabilities(

@@ -18,7 +18,7 @@ import { getOperationConfig } from '../../core/operation/self-test.ts';
 import { isReadinessOutdated, judgeReadiness } from '../../core/evidence/verdict/verdict.ts';
 import { planPromote } from '../../core/plan/assessment/assess-plan.ts';
 import { NO_GROWTH } from '../../core/plan/capacity/load.ts';
-import { isStandbyCutShort } from '../../core/plan/health/cut-short.ts';
+import { isStandbyCutShort } from '../../core/plan/health/standby-recheck.ts';
 import { toPlacement } from '../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import { isMove } from '../../core/plan/plan.ts';

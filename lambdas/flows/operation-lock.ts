@@ -9,7 +9,7 @@ import { findApprovedRound, type Operation } from '../../core/operation/operatio
 import { isAbortOpen } from '../../core/operation/stall.ts';
 import { getRunMode, getRunModeRules } from '../../core/plan/live-drill.ts';
 import { isMove, isMoveFromHome } from '../../core/plan/plan.ts';
-import { isKeepDraft, isKeepVoidedBy } from '../../core/steps/switch-traffic/gone-on.ts';
+import { isKeepDraft, isKeepVoidedBy } from '../../core/steps/switch-traffic/keep-validity.ts';
 import { startExecution } from '../aws/executions.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';

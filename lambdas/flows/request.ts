@@ -13,7 +13,7 @@ import { getOperationConfig } from '../../core/operation/self-test.ts';
 import { buildTargetRegionConfirmation, canLoseData } from '../../core/plan/approval.ts';
 import { getRepeatCommandParts } from '../../core/plan/live-drill.ts';
 import { MAX_HOME_SAMPLES } from '../../core/plan/placement/home.ts';
-import { isKeepVoidedBy } from '../../core/steps/switch-traffic/gone-on.ts';
+import { isKeepVoidedBy } from '../../core/steps/switch-traffic/keep-validity.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import { acquireLockOrFindHolder, checkTakeover, refuseAlreadyRunning, shouldYieldLock } from './operation-lock.ts';

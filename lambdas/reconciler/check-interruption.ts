@@ -4,7 +4,7 @@ import type { NewEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
-import { findSignOfAppAtHome } from '../../core/reconciler/sign-of-home.ts';
+import { findSignOfAppAtHome } from '../../core/reconciler/home-evidence.ts';
 import { findInterruption, wouldUndoMissedMoveHome } from '../../core/steps/interruption.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';

@@ -24,7 +24,7 @@ import { applySettings } from '../steps/rollback.ts';
 import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
 import { applyFenceChanges } from './enforce-fence.ts';
 import { recordNoteOnce } from './rollback-log.ts';
-import { describeUndoneFence, reportUndoneFence } from './undone-fence.ts';
+import { describeUndoneFence, reportUndoneFence } from './fence-drift.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 const ACTOR = 'muster:reconciler';

@@ -1,5 +1,5 @@
 import type { Act } from '../../core/aws/acts.ts';
-import { CHANGE_SHOWS_WITHIN_S } from '../../core/operation/set-back.ts';
+import { CHANGE_SHOWS_WITHIN_S } from '../../core/operation/reverted-changes.ts';
 
 const MAX_ENTRIES = 5_000;
 /** Seconds until Route 53's API lists a changed record. That is much sooner than its name servers serve it. */

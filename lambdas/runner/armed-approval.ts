@@ -1,6 +1,6 @@
 import { withMainEntranceOnly } from '../../core/base/config/entrances.ts';
 import { isApprovedByMuster } from '../../core/operation/armed.ts';
-import { findHomeLostAgainAt } from '../../core/operation/brief-return.ts';
+import { findHomeLostAgainAt } from '../../core/operation/flapping-home.ts';
 import type { ApprovalRound } from '../../core/operation/folds/rounds.ts';
 import type { EventData } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';

@@ -1,7 +1,7 @@
 import { type Act, isSameAct } from '../../core/aws/acts.ts';
 import { findApprovalTooOldReason, findStaleApprovalReason } from '../../core/approvals/freshness.ts';
 import { getApprovalRule } from '../../core/approvals/rule.ts';
-import { hasHomeJustReturned } from '../../core/operation/brief-return.ts';
+import { hasHomeJustReturned } from '../../core/operation/flapping-home.ts';
 import type { EventData } from '../../core/events/events.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../core/operation/operation.ts';
 import type { Note } from '../../core/events/notes.ts';

@@ -25,7 +25,7 @@ import {
 import { CHANGES_ACCEPTED_RESULT, getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
 import { recordProgress, recordProgressIfDue } from './progress.ts';
 import { requestNewApproval, tryCloseRound } from './round.ts';
-import { reportSetBack } from './set-back.ts';
+import { reportSetBack } from './reverted-changes.ts';
 import type { Decision, StepContext } from './step.ts';
 import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT } from './step-events.ts';
 

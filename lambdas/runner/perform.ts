@@ -14,7 +14,7 @@ import { withholdCall } from './call-clearance.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { tryPassNoReturn, wasAnyCallAccepted, withdrawRefusedCall } from './no-return.ts';
 import { requestNewApproval } from './round.ts';
-import { rememberStepChange } from './set-back.ts';
+import { rememberStepChange } from './reverted-changes.ts';
 import {
   isOrderedWithAbort,
   PARTLY_ACCEPTED,

@@ -12,7 +12,7 @@ import type { ReadinessNotice } from '../../core/events/readiness.ts';
 import { toRefusalData } from '../../core/status/move.ts';
 import { buildPlanData, type PlanData } from '../../core/status/plan.ts';
 import type { WatchedTopology } from '../../core/plan/assessment/watch-findings.ts';
-import { isStandbyCutShort } from '../../core/plan/health/cut-short.ts';
+import { isStandbyCutShort } from '../../core/plan/health/standby-recheck.ts';
 import { formatNoAnswerYet, isHomeVerdictUnconfirmed } from '../../core/plan/placement/home.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import { formatPlanPreview, formatPlanRefusal } from '../../core/slack/messages/plan.ts';

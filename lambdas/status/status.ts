@@ -11,7 +11,7 @@ import { APPLICATION_STATES, type ApplicationStatus, type StatusData } from '../
 import { needsRecheck, withPendingRecheck } from '../../core/status/recheck.ts';
 import { buildSelfTestStatus, buildUnknownSelfTestStatus } from '../../core/status/self-test.ts';
 import { listFollowUps } from '../../core/flows/follow-ups.ts';
-import { isHomeOutOfSight } from '../../core/plan/assessment/hidden-home.ts';
+import { isHomeOutOfSight } from '../../core/plan/assessment/home-visibility.ts';
 import { toPlacement } from '../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';

@@ -4,7 +4,7 @@ import { findIntentHolder } from '../../core/operation/intent.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../core/operation/operation.ts';
 import { isPageRepeatDue } from '../../core/operation/page-repeat.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';
-import { listControllers } from '../../core/operation/set-back.ts';
+import { listControllers } from '../../core/operation/reverted-changes.ts';
 import type { WatchEvidence } from '../../core/watch/availability.ts';
 import { findMoveObstacle, mayDataPreventMove } from '../../core/watch/move-obstacle.ts';
 import { findUnfinishedMoveEnd } from '../../core/watch/reaction.ts';

@@ -22,7 +22,7 @@ import {
   findUnpostedWatchEvent,
   getReportedAvailability,
 } from '../../core/watch/notifications.ts';
-import { findSetBackTool } from '../../core/watch/set-back.ts';
+import { findSetBackTool } from '../../core/watch/reverted-changes.ts';
 import { markOpenFailback } from '../../core/watch/watch-context.ts';
 import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
 import { sleep } from '../base/wait-budget.ts';
@@ -44,7 +44,7 @@ import { type ObservedTarget, watchEntrances } from './watch-entrances.ts';
 import { watchOldClients } from './watch-old-clients.ts';
 import { watchReadinessRuns } from './watch-readiness.ts';
 import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
-import { watchSetBack } from './watch-set-back.ts';
+import { watchSetBack } from './watch-reverted-changes.ts';
 import { watchStandby } from './watch-standby.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 import { watchWorkers } from './watch-workers.ts';

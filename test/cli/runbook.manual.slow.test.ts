@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { renderRunbookPage } from '../../core/runbook/page.ts';
+import { renderRunbookPage } from '../../core/runbook/instructions.ts';
 import { hasCli } from '../sim/aws-terminal.ts';
 import { keepAwsLoaded } from '../warm-aws.ts';
 import { writeManualShop } from './manual-shop.ts';

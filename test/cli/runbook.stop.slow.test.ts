@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { renderRunbookPage } from '../../core/runbook/page.ts';
+import { renderRunbookPage } from '../../core/runbook/instructions.ts';
 import { renderRunbook } from '../../core/runbook/runbook.ts';
 import { hasCli } from '../sim/aws-terminal.ts';
 import { buildShape, formatShape, type ShapeWord } from '../sim/stories/shape.ts';

@@ -23,8 +23,8 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   'core/reconciler/due.ts': ['restored'],
   'core/steps/guard.ts': ['intent'],
   'core/steps/switch-traffic/moved.ts': ['restored'],
-  'lambdas/reconciler/move-records-later.ts': ['intent'],
-  'lambdas/reconciler/pin-later.ts': ['intent'],
+  'lambdas/reconciler/retry-record-move.ts': ['intent'],
+  'lambdas/reconciler/retry-pin.ts': ['intent'],
   'lambdas/reconciler/reconcile-intent.ts': ['reported'],
 
   // So do a move's tasks, and the duties that a deployment would drop.

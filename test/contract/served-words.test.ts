@@ -29,7 +29,7 @@ const EXCEPTIONS: Readonly<Record<string, number>> = {
   'core/data/none/runbook.ts': 1,
   'core/wording/notes.ts': 3,
   'core/runbook/commands.ts': 1,
-  'core/runbook/page.ts': 1,
+  'core/runbook/instructions.ts': 1,
   'core/flows/promote.ts': 1,
   'core/plan/assessment/assess-move.ts': 1,
   'core/plan/write-forwarding.ts': 1,

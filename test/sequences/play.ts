@@ -6,7 +6,7 @@ import { runStep } from '../../lambdas/runner/run.ts';
 import { isAwaitingLastWrites } from '../../lambdas/steps/promote-database/last-writes.ts';
 import { replanPromotion } from '../../lambdas/steps/promote-database/replan.ts';
 import { promoteDatabase } from '../../lambdas/steps/promote-database/step.ts';
-import { findFenceBreach } from '../../lambdas/steps/promote-database/unkept-fence.ts';
+import { findFenceBreach } from '../../lambdas/steps/promote-database/fence-breach.ts';
 import { buildTopology, NONCE, OPERATION_ID } from '../core/fixture.ts';
 import { ENVIRONMENT } from '../lambdas/memory-ledger.ts';
 import { getNow_ms, openLedger, readOperation } from './ledger.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
-import { renderRunbookPage } from '../../core/runbook/page.ts';
+import { renderRunbookPage } from '../../core/runbook/instructions.ts';
 import { openApplicationPort } from '../../sandbox/application/port.ts';
 import { openPort } from '../../simulator/aws/port.ts';
 import { createUnwatchedWorld, type ShopVariant } from './unwatched-world.ts';

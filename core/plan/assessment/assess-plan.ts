@@ -26,7 +26,7 @@ import { type Plan, type PlanResult, type PlanWithFacts, planPromoteMethod } fro
 import { assessMove, type Evidence, listSwitchFailures } from './assess-move.ts';
 import type { Assessment } from './assessment.ts';
 import { findOutageReturn } from './flapping.ts';
-import { isHomeOnlyHidden } from './hidden-home.ts';
+import { isHomeOnlyHidden } from './home-visibility.ts';
 import { listNeeds } from './needs.ts';
 import { isReplicationStalled, proposeMethod, proposeMethodForTopology } from './proposal.ts';
 import { describeRepairs } from './repairs.ts';

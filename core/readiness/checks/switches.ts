@@ -1,4 +1,4 @@
-import { readAllRecordSets } from '../../aws/record-pages.ts';
+import { readAllRecordSets } from '../../aws/list-record-sets.ts';
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
 import { dispatchByKind, type HandlersByKind } from '../../base/by-kind.ts';
 import type { SwitchConfig } from '../../base/config/switches.ts';

@@ -4,7 +4,7 @@ import { formatAct } from '../../wording/acts.ts';
 import { quoteText } from '../../wording/block-kit.ts';
 import { formatUtcTime } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
-import { isWriterBackInOldRegion } from '../../operation/writer-back.ts';
+import { isWriterBackInOldRegion } from '../../operation/writer-reversal.ts';
 import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 

@@ -11,7 +11,7 @@ import type { OfferedMove } from '../../plan/assessment/obstacles.ts';
 import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { areWritesUnwatched, pickAvailabilityWording } from '../../plan/untried-writes.ts';
 import { sortFollowUps } from '../../slack/messages/left-to-do.ts';
-import { describePageFailure } from '../pages.ts';
+import { describePageFailure } from '../smoke-tests.ts';
 import { type BoardFacts, type BoardOperation, formatUnfenced } from './facts.ts';
 import { chooseNote, findFault, formatCaution } from './note.ts';
 import { type BoardState, isAsBadAs } from './states.ts';

@@ -7,7 +7,7 @@ import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { ROLLBACK_ADVICE, ROLLBACK_FIRST } from '../../plan/placement/rollback-advice.ts';
 import { formatWriteNote } from '../../plan/placement/users.ts';
 import { formatLeftToDo, sortFollowUps } from '../../slack/messages/left-to-do.ts';
-import { describePageFailure } from '../pages.ts';
+import { describePageFailure } from '../smoke-tests.ts';
 import type { BoardFacts } from './facts.ts';
 
 const MAX_REASON_LENGTH = 160;

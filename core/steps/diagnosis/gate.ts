@@ -12,7 +12,7 @@ import { listNeeds } from '../../plan/assessment/needs.ts';
 import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { listLoadBalancedServices } from '../../plan/capacity/idle-services.ts';
 import { NO_TASK_CODE } from '../../plan/health/count-checks.ts';
-import { listPages } from '../../plan/health/pages.ts';
+import { listPages } from '../../plan/health/smoke-tests.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isRegionLost } from '../../plan/placement/placement.ts';
 import { isMove, isMoveFromHome, type Plan } from '../../plan/plan.ts';

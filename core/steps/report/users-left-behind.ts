@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { getCurrentUserObservation } from '../../operation/users.ts';
-import { isWriterBackInOldRegion } from '../../operation/writer-back.ts';
+import { isWriterBackInOldRegion } from '../../operation/writer-reversal.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../early-traffic/early.ts';
 

@@ -1,7 +1,7 @@
 import type { Operation } from '../../operation/operation.ts';
 import { getStepData } from '../../runner/step-data.ts';
 import { switchWorkers, type WorkersData } from './definition.ts';
-import { wasLateWorkerStarted, wereLateWorkersStarted } from './started-later.ts';
+import { wasLateWorkerStarted, wereLateWorkersStarted } from './worker-starts.ts';
 
 export function listWorkerStartToDos(operation: Operation): readonly string[] {
   if (wereLateWorkersStarted(operation)) return [];

@@ -18,7 +18,7 @@ import type { ServiceOfKind } from '../../../core/compute/rules.ts';
 import { listHealthyTargetIds } from '../../aws/targets.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
-import { readJoinedPages } from '../../base/pages.ts';
+import { readJoinedPages } from '../../base/pagination.ts';
 import { awaitServiceAndPart, type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
 
 const getAutoScalingClient = cachePerRegion(

@@ -12,7 +12,7 @@ import {
 import type { Capacity } from '../../../core/aws/capacity.ts';
 import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig, withShortTimeout } from '../../base/clients.ts';
-import { readJoinedPages } from '../../base/pages.ts';
+import { readJoinedPages } from '../../base/pagination.ts';
 
 export interface EcsServiceRef {
   readonly cluster: string;

@@ -4,7 +4,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatJobDescription } from '../../../core/data/s3-bucket/commands.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import type { Environment } from '../../base/environment.ts';
-import { readJoinedPages } from '../../base/pages.ts';
+import { readJoinedPages } from '../../base/pagination.ts';
 
 /** Returns the account of the application's resources. */
 export const getAccountId = (

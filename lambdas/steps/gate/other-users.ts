@@ -6,9 +6,9 @@ import { findApprovedRound, type Operation } from '../../../core/operation/opera
 import { findLastKnownUsers } from '../../../core/operation/users.ts';
 import { COUNTED_CHECKS, getChecks } from '../../../core/plan/health/checks.ts';
 import { areUsersDown } from '../../../core/plan/placement/user-state.ts';
-import { canChecksShowRecovery } from '../../../core/steps/preflight/recovered-home.ts';
+import { canChecksShowRecovery } from '../../../core/steps/preflight/recovery-objection.ts';
 import { loadGroupOperations } from '../../ledger/group-operations.ts';
-import { listPagesFailingAtHome } from '../pages.ts';
+import { listPagesFailingAtHome } from '../check-smoke-tests.ts';
 import { loadPartners } from '../partners.ts';
 import type { StepContext } from '../../runner/step.ts';
 import { sampleHealth } from '../../plan/health-requests.ts';

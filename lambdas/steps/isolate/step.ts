@@ -2,7 +2,7 @@ import type { Experiment } from '@aws-sdk/client-fis';
 import type { Result } from '../../../core/base/result.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
 import type { Note } from '../../../core/events/notes.ts';
-import { isWriterBackInOldRegion } from '../../../core/operation/writer-back.ts';
+import { isWriterBackInOldRegion } from '../../../core/operation/writer-reversal.ts';
 import { formatClosedName } from '../../../core/plan/health/closed.ts';
 import { getAvailabilityWording } from '../../../core/plan/untried-writes.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';

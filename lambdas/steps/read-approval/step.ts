@@ -6,7 +6,7 @@ import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../runner/paging.ts';
-import { addFailedPages } from '../pages.ts';
+import { addFailedPages } from '../check-smoke-tests.ts';
 import type { StepDependencies } from '../../runner/dependencies.ts';
 import { recordRoundIfDecided } from '../../runner/round.ts';
 import { requireOperation } from '../../runner/step-events.ts';

@@ -16,7 +16,7 @@ import {
 import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
 import { formatStopAdvice } from '../../../core/base/controllers.ts';
 import { getElapsed_s } from '../../../core/wording/text.ts';
-import { CHANGE_SHOWS_WITHIN_S } from '../../../core/operation/set-back.ts';
+import { CHANGE_SHOWS_WITHIN_S } from '../../../core/operation/reverted-changes.ts';
 import {
   canTestCapacity,
   scaleTest as definition,

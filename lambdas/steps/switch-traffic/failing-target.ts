@@ -5,7 +5,7 @@ import { doChecksPass, getChecks } from '../../../core/plan/health/checks.ts';
 import { isClosed } from '../../../core/plan/health/closed.ts';
 import { getRegionPlacement } from '../../../core/plan/placement/placement.ts';
 import { isGateSkipped } from '../../../core/steps/diagnosis/gate.ts';
-import { hasRoute53AcceptedChange } from '../../../core/steps/switch-traffic/users-stayed.ts';
+import { hasRoute53AcceptedChange } from '../../../core/steps/switch-traffic/standby-write-risk.ts';
 import type { StepContext } from '../../runner/step.ts';
 import { observeLoadBalancers } from '../gate/observe-load-balancers.ts';
 

@@ -1,4 +1,4 @@
-import { canWriterBeBack } from '../../../core/operation/writer-back.ts';
+import { canWriterBeBack } from '../../../core/operation/writer-reversal.ts';
 import { canOldDatabaseFollow } from '../../../core/steps/verify/detached-database.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';

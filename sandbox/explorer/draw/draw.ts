@@ -12,7 +12,7 @@ import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } fro
 import { buildConfig, SETTINGS, type SettingValue, type Setup } from '../settings/settings.ts';
 import { suitsLambda } from '../settings/writer-settings.ts';
 import { canHappen, STORY_TROUBLES } from '../troubles.ts';
-import { withBrokenPage } from './draw-broken-page.ts';
+import { withBrokenPage } from './draw-broken-path.ts';
 import { withBrokenRelease } from './draw-broken-release.ts';
 import { withBusyDatabase } from './draw-busy-database.ts';
 import { withCopiedVariables } from './draw-copied-variables.ts';

@@ -17,7 +17,7 @@ import { HARM } from './harm.ts';
 import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
 import { MODE } from './mode.ts';
-import { PAGES } from './pages.ts';
+import { PAGES } from './smoke-tests.ts';
 import { PLANNED_LOSS } from './planned-loss.ts';
 import { RENEWALS } from './renewals.ts';
 import { REPORTS_OF_WATCH } from './reports.ts';

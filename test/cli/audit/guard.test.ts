@@ -14,7 +14,7 @@ import { withSharedSignIn } from '../../../cli/access/sign-in.ts';
 import { AUDIT_POLICY } from '../../../cli/audit/actions.ts';
 import { installGuard } from '../../../cli/audit/guard.ts';
 import { createCliClientConfig } from '../../../cli/aws-account.ts';
-import { readAllRecordSets } from '../../../core/aws/record-pages.ts';
+import { readAllRecordSets } from '../../../core/aws/list-record-sets.ts';
 import { removeGuardAfterEach, serve, stubEnvironment } from '../audit-servers.ts';
 
 removeGuardAfterEach();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { findOwnApproverWarnings } from '../../../core/config/approvers.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { formatGroupSummary, toMemberPlan } from '../../../core/groups/lines.ts';
-import { renderRunbookPage } from '../../../core/runbook/page.ts';
+import { renderRunbookPage } from '../../../core/runbook/instructions.ts';
 import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
 import { approvedOperation, buildPlanAndFacts, buildTerms, buildTestConfig, getShop } from '../fixture.ts';
 

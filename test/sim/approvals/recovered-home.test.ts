@@ -5,7 +5,7 @@ import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { TerminalUser } from '../../../sandbox/world/terminal.ts';
 import { setDatabaseStatus } from '../exits/faults.ts';
 import { approveEach, measureWrites, waitForEndOrQuestion } from '../exits/steps.ts';
-import { breakPages } from '../moves/pages.ts';
+import { breakPages } from '../moves/smoke-tests.ts';
 import { buildShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 

@@ -5,7 +5,7 @@ import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { formatRehearsalReport } from '../../../cli/report-text.ts';
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
-import { renderRunbookPage } from '../../../core/runbook/page.ts';
+import { renderRunbookPage } from '../../../core/runbook/instructions.ts';
 import { listSteps } from '../../../core/flows/registry.ts';
 import { formatRetryEffect, formatSkipEffect } from '../../../core/slack/messages/choices.ts';
 import { ownScenarios } from '../../../sandbox/rehearsal/scenarios/own.ts';

@@ -26,7 +26,7 @@ import {
   findReasonToStopCalling,
 } from '../../../../lambdas/steps/promote-database/failing-call.ts';
 import { escalateIfOutageTooLong, escalateIfUnobserved } from '../../../../lambdas/steps/promote-database/stuck.ts';
-import { decideOnUnsetBounds } from '../../../../lambdas/steps/scale-out/unset-bounds.ts';
+import { decideOnUnsetBounds } from '../../../../lambdas/steps/scale-out/bounds-refusal.ts';
 import { mayHealthCheckFlap } from '../../../../lambdas/steps/switch-traffic/health-check.ts';
 import { SWITCHOVER } from '../../../core/acts.ts';
 import {
