@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadConfigOrExample } from '../cli/artifacts.ts';
 import { buildConfigured } from '../scripts/build.ts';
+import { formatPage, measurePage } from './browser.ts';
 import { type BundleReport, bundleReport } from './bundles.ts';
 import { bundlesText } from './bundles-text.ts';
 import { type ColdStart, type Contender, coldStart } from './cold-start.ts';
@@ -11,7 +12,6 @@ import { measureCases, parseCases } from './lambda/cases.ts';
 import { formatResults } from './lambda/results.ts';
 import { formatLostRows, measureLostRows } from './lost-rows.ts';
 import { ordersText, plannedOrders } from './orders.ts';
-import { formatPage, measurePage } from './browser.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
 
 const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]

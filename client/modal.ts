@@ -1,6 +1,6 @@
-import type { Block, ModalView } from '../core/wording/block-kit.ts';
-import { rewordPlanLine } from '../core/terminal/wording.ts';
 import { GROUP_MODAL, isStepChoice, REASON_MODAL } from '../core/slack/inbound.ts';
+import { rewordPlanLine } from '../core/terminal/wording.ts';
+import type { Block, ModalView } from '../core/wording/block-kit.ts';
 import { toTerminalText } from './markup.ts';
 import type { Prompter } from './terminal.ts';
 

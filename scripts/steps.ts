@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { APPLICATION_CHANGING_KINDS } from '../core/base/kinds.ts';
-import type { StepDefinition } from '../core/runner/step-definition.ts';
 import { promoteOperation } from '../core/flows/promote.ts';
 import { listSteps } from '../core/flows/registry.ts';
+import type { StepDefinition } from '../core/runner/step-definition.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 import { renderFlowDiagram } from './flow-diagram.ts';
 

@@ -1,9 +1,9 @@
 import { splitIntoChunks } from '../core/base/chunks.ts';
 import { KIND_TRAITS } from '../core/base/kinds.ts';
-import type { StepDefinition } from '../core/runner/step-definition.ts';
 import type { OperationDefinition } from '../core/flows/definition.ts';
 import { type FlowNode, flattenSteps } from '../core/flows/flow.ts';
 import { MAIN_FUNCTIONS } from '../core/flows/functions.ts';
+import type { StepDefinition } from '../core/runner/step-definition.ts';
 import {
   createCallbackTask,
   createInvokeTask,

@@ -1,6 +1,6 @@
 import { isOperationStream, parseStream } from '../../core/base/streams.ts';
-import type { LedgerItem } from '../../core/ledger/audit.ts';
 import type { LedgerEvent } from '../../core/events/events.ts';
+import type { LedgerItem } from '../../core/ledger/audit.ts';
 
 export const AGED_NOW = '2027-03-16T10:05:05Z';
 const DAY_MS = 86_400_000;

@@ -1,6 +1,6 @@
 import { createStreamNames, DEPLOYMENT_KEY, type StreamNames } from '../../core/base/streams.ts';
-import type { LedgerItem } from '../../core/ledger/audit.ts';
 import type { LedgerEvent } from '../../core/events/events.ts';
+import type { LedgerItem } from '../../core/ledger/audit.ts';
 import { parseStoredEvent } from '../../core/ledger/stored.ts';
 import type { LedgerReader } from '../ledger/read.ts';
 

@@ -1,6 +1,6 @@
+import { formatSingleApproverWarning } from '../../core/approvals/rule.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { isRoutedByHand } from '../../core/base/config/traffic-zone.ts';
-import { formatSingleApproverWarning } from '../../core/approvals/rule.ts';
 import { type DoctorFinding, warn } from './finding.ts';
 
 export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>

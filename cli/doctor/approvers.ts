@@ -11,11 +11,7 @@ import {
   listRealAccounts,
   type Voters,
 } from '../../core/base/voters.ts';
-import {
-  listAccountProblems,
-  listGroupProblems,
-  listQuorumProblems,
-} from '../../core/readiness/checks/approvers.ts';
+import { listAccountProblems, listGroupProblems, listQuorumProblems } from '../../core/readiness/checks/approvers.ts';
 import { bad, type DoctorFinding, ok, warn } from './finding.ts';
 import type { SlackCall } from './slack-api.ts';
 

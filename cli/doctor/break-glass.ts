@@ -1,10 +1,10 @@
 import { GetRoleCommand, IAMClient } from '@aws-sdk/client-iam';
 import { parseKnownFiles } from '@smithy/core/config';
 import { type MusterConnection, RemoteCommandError, sendForm } from '../../client/connection.ts';
+import { refuseUnknownPrincipal } from '../../core/approvals/principals.ts';
 import { REGIONS } from '../../core/base/config/regions.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIdentity } from '../../core/base/people.ts';
-import { refuseUnknownPrincipal } from '../../core/approvals/principals.ts';
 import type { StatusData } from '../../core/status/data.ts';
 import { encodeCommandForm } from '../../lambdas/slack/encode-requests.ts';
 import { findAccessProblem } from '../access/problems.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { createLedger } from '../../lambdas/ledger/ledger.ts';
 import { previewDeploy } from '../../lambdas/deploy-check/preview.ts';
+import { createLedger } from '../../lambdas/ledger/ledger.ts';
 import { describeAwsError } from '../aws-account.ts';
 import { isMusterAccount } from './applications.ts';
 import { type DeploymentTarget, findReceiver, listDeployedFunctions, toEnvironment } from './deployment-target.ts';

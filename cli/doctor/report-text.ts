@@ -1,7 +1,7 @@
 import { colorText, type Layout, PIPE_LAYOUT, removeControlCharacters, wrapText } from '../../client/layout.ts';
 import { groupBy } from '../../core/base/group-by.ts';
-import { capitalize } from '../../core/wording/text.ts';
 import { ANSWER_LABELS } from '../../core/evidence/verdict/format.ts';
+import { capitalize } from '../../core/wording/text.ts';
 import { formatNameList } from '../discover/write/yaml.ts';
 import type { DoctorFinding, FindingStatus } from './finding.ts';
 import { formatAreaName, type MergedFinding, mergeFindings, mergeNotChecked } from './merge.ts';

@@ -1,8 +1,8 @@
 import { SELF_TEST } from '../../core/base/kinds.ts';
 import { LEDGER_TABLE_NAME, NAME_PREFIX } from '../../core/base/names.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import { joinVerdict } from '../../core/events/verdict.ts';
 import { judgeSelfTest } from '../../core/evidence/verdict/verdict.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { createLedger, type Ledger, loadOperation } from '../../lambdas/ledger/ledger.ts';
 import { type DeploymentTarget, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
 import { bad, type DoctorFinding, ok, runAwsCheck, unknown, warn } from './finding.ts';

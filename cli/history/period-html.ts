@@ -1,7 +1,6 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { formatCount } from '../../core/base/units.ts';
 import { NOTHING_STARTED_CLAUSE } from '../../core/operation/drill-growth.ts';
-import { capitalize, formatUtc, shortenToSentences, withFullStop } from '../../core/wording/text.ts';
 import type { OperationReport } from '../../core/report/content.ts';
 import { renderDocument, renderTable } from '../../core/report/document.ts';
 import { renderReportContent } from '../../core/report/html.ts';
@@ -9,6 +8,7 @@ import { EMPTY_MARKUP, html, type Markup } from '../../core/report/markup.ts';
 import { formatOutdatedFiles } from '../../core/report/posted-files.ts';
 import { formatRounds } from '../../core/report/rounds.ts';
 import { REPORT_CSS } from '../../core/report/style.ts';
+import { capitalize, formatUtc, shortenToSentences, withFullStop } from '../../core/wording/text.ts';
 import type { ApplicationPeriod, PeriodEntry } from './read-period.ts';
 
 /** A closed report is not printed, so that a year of one application takes a few sheets. */

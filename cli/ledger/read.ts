@@ -1,8 +1,8 @@
 import { type AttributeValue, DynamoDBClient, QueryCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { KMSClient } from '@aws-sdk/client-kms';
 import { LEDGER_TABLE_NAME, MAC_KEY_ALIAS } from '../../core/base/names.ts';
-import type { LedgerItem } from '../../core/ledger/audit.ts';
 import type { LedgerRecord } from '../../core/events/events.ts';
+import type { LedgerItem } from '../../core/ledger/audit.ts';
 import { verifyMac } from '../../lambdas/ledger/macs.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 

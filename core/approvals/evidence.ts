@@ -1,6 +1,6 @@
 import type { Config } from '../base/config/schema.ts';
-import { containsStreamHead } from '../ledger/chain.ts';
 import { type LedgerEvent, type LedgerRecord, toEvents } from '../events/events.ts';
+import { containsStreamHead } from '../ledger/chain.ts';
 import { describeChainFault } from '../ledger/stored.ts';
 import { findApprovedRound, foldOperation, type Operation } from '../operation/operation.ts';
 import { hasQuorum } from './gate.ts';

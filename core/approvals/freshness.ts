@@ -1,8 +1,8 @@
 import { formatCount } from '../base/units.ts';
 import { findPlannedInstance } from '../data/added-instance.ts';
 import { getDatabaseDeletion } from '../data/rebuild.ts';
-import { DIALOG_ALLOWANCE_S } from '../plan/planned-loss.ts';
 import { findApprovedRound, type Operation } from '../operation/operation.ts';
+import { DIALOG_ALLOWANCE_S } from '../plan/planned-loss.ts';
 
 /**
  * Returns the reason why an approval is too old for an irreversible call, or undefined if it is still valid. People

@@ -1,10 +1,10 @@
 import type { Config } from '../base/config/schema.ts';
-import { findPauseDecision } from './pause-decision.ts';
-import { createVotingContext, evaluateQuorum } from './quorum.ts';
+import { getStepRules, type StepId } from '../base/step-rules.ts';
 import type { Vote } from '../operation/folds/rounds.ts';
 import type { StepState } from '../operation/folds/steps.ts';
 import { findApprovedRound, type Operation } from '../operation/operation.ts';
-import { getStepRules, type StepId } from '../base/step-rules.ts';
+import { findPauseDecision } from './pause-decision.ts';
+import { createVotingContext, evaluateQuorum } from './quorum.ts';
 
 /** Whether a step may go on now. This is decided from the ledger alone, before anything changes. */
 export type GateDecision =

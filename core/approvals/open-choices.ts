@@ -1,7 +1,7 @@
+import { getStepRules } from '../base/step-rules.ts';
 import { findNoSkipReason, getRetryLabel } from '../operation/folds/steps.ts';
 import { getCurrentRound, type Operation } from '../operation/operation.ts';
 import { findPendingAbort, isAbortOpen } from '../operation/stall.ts';
-import { getStepRules } from '../base/step-rules.ts';
 
 /** Returns the sentence that offers an abort, or '' if Muster would refuse one or already has one. */
 export const formatAbortOffer = (operation: Operation): string =>

@@ -1,8 +1,8 @@
 import type { ApprovalConfig, Config } from '../base/config/schema.ts';
 import { formatPeopleNames, type Identity } from '../base/people.ts';
+import { findArmedVote } from '../operation/armed.ts';
 import { type ApprovalRound, isApproval } from '../operation/folds/rounds.ts';
 import type { Operation } from '../operation/operation.ts';
-import { findArmedVote } from '../operation/armed.ts';
 import { getApprovalRule } from './rule.ts';
 import { getSoloApprovalAllowedAt } from './solo-approval.ts';
 import { getRequesterAsVoter, isEligibleVoter, listEligibleApprovers } from './voters.ts';

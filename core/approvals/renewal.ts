@@ -1,7 +1,7 @@
 import { needsWritesStopped } from '../data/kinds.ts';
-import { isMove } from '../plan/plan.ts';
 import { hasMoveBegun } from '../operation/groups/partner-wait.ts';
 import { findApprovedRound, type Operation } from '../operation/operation.ts';
+import { isMove } from '../plan/plan.ts';
 import { getFactsObservedAt } from './freshness.ts';
 import { getApprovalRule } from './rule.ts';
 

@@ -1,9 +1,9 @@
 import type { ApprovalConfig } from '../base/config/schema.ts';
 import { getDatabaseDeletion } from '../data/rebuild.ts';
-import { isSafeUnfence } from '../plan/two-writers.ts';
 import type { ApprovalRound } from '../operation/folds/rounds.ts';
 import type { Operation } from '../operation/operation.ts';
 import type { HasTerms } from '../plan/terms.ts';
+import { isSafeUnfence } from '../plan/two-writers.ts';
 
 /**
  * Returns the approval rule of a round, by default the newest round. Normally this is the rule stored when the

@@ -1,7 +1,7 @@
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
-import { getRunMode } from '../plan/live-drill.ts';
 import { needsGroupApproval } from '../operation/groups/groups.ts';
 import type { Operation } from '../operation/operation.ts';
+import { getRunMode } from '../plan/live-drill.ts';
 import { withPendingPlan } from './rounds.ts';
 
 /**

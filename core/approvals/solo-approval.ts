@@ -1,11 +1,11 @@
 import type { ApprovalConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
+import type { ApprovalRound, Vote } from '../operation/folds/rounds.ts';
+import type { Operation } from '../operation/operation.ts';
 import { buildTargetRegionConfirmation, getTypedConfirmation, type TypedConfirmation } from '../plan/approval.ts';
 import { getRunModeRules } from '../plan/live-drill.ts';
 import { addSeconds } from '../plan/loss.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { ApprovalRound, Vote } from '../operation/folds/rounds.ts';
-import type { Operation } from '../operation/operation.ts';
 
 /**
  * Returns the time from which one approver may decide a round alone, or undefined if that is never allowed. It is

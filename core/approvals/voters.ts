@@ -1,11 +1,5 @@
 import type { Config } from '../base/config/schema.ts';
-import {
-  formatPeopleNames,
-  type Identity,
-  listApprovers,
-  listIdentities,
-  listPersonAccounts,
-} from '../base/people.ts';
+import { formatPeopleNames, type Identity, listApprovers, listIdentities, listPersonAccounts } from '../base/people.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import type { Operation } from '../operation/operation.ts';
 

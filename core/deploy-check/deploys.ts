@@ -1,7 +1,7 @@
 import { formatOverrideCommand } from '../base/printed-commands.ts';
-import { formatNoReturnCause } from '../wording/acts.ts';
 import { isFencing } from '../operation/intent.ts';
 import type { Operation } from '../operation/operation.ts';
+import { formatNoReturnCause } from '../wording/acts.ts';
 import type { DroppedOperation } from './dropped.ts';
 import type { AbandonedOperation } from './lowered.ts';
 

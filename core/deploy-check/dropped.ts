@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { getApprovedAppOr } from '../plan/terms.ts';
 import { findFenceHolder, findIntentHolder, isStandingPromote } from '../operation/intent.ts';
 import type { Operation } from '../operation/operation.ts';
 import { findStandingTakeOut } from '../operation/rotation.ts';
+import { getApprovedAppOr } from '../plan/terms.ts';
 
 /** An ended operation whose result, such as a fence, Muster still enforces, but would forget under a new muster.yaml. */
 export interface DroppedOperation {

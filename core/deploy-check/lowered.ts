@@ -2,7 +2,6 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getMode } from '../base/mode.ts';
 import { isAdjustmentDue } from '../operation/adjustment-due.ts';
-import { getApprovedAppOr } from '../plan/terms.ts';
 import { hasReachedGoal } from '../operation/goal-state.ts';
 import { findFenceHolder, findIntentHolder, isStandingPromote, isSuccessfulMove } from '../operation/intent.ts';
 import type { Operation } from '../operation/operation.ts';
@@ -11,6 +10,7 @@ import { planRollback } from '../operation/undo.ts';
 import { isWithheldByMode } from '../operation/withheld.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
+import { getApprovedAppOr } from '../plan/terms.ts';
 import { findDueHomeRestore, findDueRollback } from '../reconciler/due.ts';
 import { findBake } from '../slack/bake.ts';
 

@@ -4,9 +4,9 @@ import { mayMove } from '../base/mode.ts';
 import { getSide } from '../base/side.ts';
 import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
 import { isRebuildOnly } from '../data/rebuild.ts';
-import { getApprovedApp } from '../plan/terms.ts';
 import type { PersonLock } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { formatRunningOperation } from './deploys.ts';
 import type { HomeDatabaseRisk } from './home-database.ts';
 

@@ -2,12 +2,12 @@ import * as v from 'valibot';
 import { type DrillStepCheck, DrillStepCheckData } from '../base/check-results.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayDrill } from '../base/mode.ts';
+import { type DrillResults, LASTING_STEPS, type LastingStep, type Proof } from '../events/standby-evidence.ts';
+import { hasDrillStartedNothing } from '../operation/drill-growth.ts';
+import type { Operation } from '../operation/operation.ts';
 import { isMove } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
-import { hasDrillStartedNothing } from '../operation/drill-growth.ts';
 import { listMoveFailures, updateMoveFailures } from './move-failures.ts';
-import type { Operation } from '../operation/operation.ts';
-import { type DrillResults, LASTING_STEPS, type LastingStep, type Proof } from '../events/standby-evidence.ts';
 import { isRiskAccepted } from './verdict/accepted-risks.ts';
 
 export const NO_DRILL_RESULTS: DrillResults = { throughSeq: 0, failures: [] };

@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import type { Placement } from '../plan/placement/placement.ts';
-import { summarizeUsers } from '../plan/placement/users.ts';
-import { formatList } from '../wording/block-kit.ts';
 import { findIntentHolder, isMoveUnderWay } from '../operation/intent.ts';
 import { isRoutedAway, locateApplication } from '../operation/location.ts';
 import type { Operation } from '../operation/operation.ts';
+import type { Placement } from '../plan/placement/placement.ts';
+import { summarizeUsers } from '../plan/placement/users.ts';
+import { formatList } from '../wording/block-kit.ts';
 
 /** An application that fails back before another, because it is in an earlier wave of `group`. */
 export interface EarlierMember {

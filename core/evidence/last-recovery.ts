@@ -1,6 +1,6 @@
-import { hasPassedChecks, isOutage } from '../plan/placement/users.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
+import { hasPassedChecks, isOutage } from '../plan/placement/users.ts';
 
 /** Returns when the users' last outage ended, by itself or by a move. `operations` has the newest first. Pure. */
 export const findLastRecovery = (events: readonly LedgerEvent[], [newest]: readonly Operation[]): string | undefined =>

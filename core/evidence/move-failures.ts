@@ -4,14 +4,14 @@ import { DrillStepCheckData } from '../base/check-results.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
 import { mayMove } from '../base/mode.ts';
+import { getStepRules } from '../base/step-rules.ts';
+import type { DrillResults, MoveFailure } from '../events/standby-evidence.ts';
+import type { Operation } from '../operation/operation.ts';
 import { isServedOnlyByWorkers, isServerless, isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { findOwnStep } from '../plan/own-steps.ts';
 import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
 import { listMoveFaults } from './move-faults.ts';
-import type { Operation } from '../operation/operation.ts';
-import { getStepRules } from '../base/step-rules.ts';
-import type { DrillResults, MoveFailure } from '../events/standby-evidence.ts';
 
 /** Returns the failures that are open after a drill or a move has ended. Pure. */
 export function updateMoveFailures(open: readonly MoveFailure[], operation: Operation): readonly MoveFailure[] {

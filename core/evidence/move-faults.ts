@@ -1,15 +1,15 @@
 /** What an ended promote shows against the standby. `move-failures.ts` decides how long that counts. */
 import { replaceArnsWithNames, shortenKeepingCause, simplifyAccessDenied } from '../base/shorten.ts';
-import { findServiceStartStep } from '../plan/capacity/capacity-calls.ts';
-import { isMoveFromHome } from '../plan/plan.ts';
-import { getApprovedApp } from '../plan/terms.ts';
+import { getStepRules, type StepId } from '../base/step-rules.ts';
+import type { MoveFailure, Shortage } from '../events/standby-evidence.ts';
 import { isAwaitingInstance } from '../operation/awaited-instance.ts';
 import type { Pause } from '../operation/folds/pauses.ts';
 import type { StepState } from '../operation/folds/steps.ts';
-import { getElapsed_s, getStepTitle } from '../wording/text.ts';
 import type { Operation } from '../operation/operation.ts';
-import { getStepRules, type StepId } from '../base/step-rules.ts';
-import type { MoveFailure, Shortage } from '../events/standby-evidence.ts';
+import { findServiceStartStep } from '../plan/capacity/capacity-calls.ts';
+import { isMoveFromHome } from '../plan/plan.ts';
+import { getApprovedApp } from '../plan/terms.ts';
+import { getElapsed_s, getStepTitle } from '../wording/text.ts';
 
 /** A drill fails a start that takes longer. */
 const SLOW_START_S = 10 * 60;

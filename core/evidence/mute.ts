@@ -1,6 +1,6 @@
-import { isMove } from '../plan/plan.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
+import { isMove } from '../plan/plan.ts';
 
 /** Stops the watch's pages and mentions for an application's outages. It holds no deployment and no move. */
 export interface Mute {

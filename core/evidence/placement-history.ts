@@ -2,6 +2,7 @@ import { mayLackWriter } from '../aws/answer-meaning.ts';
 import { toCanonicalJson } from '../base/canonical.ts';
 import type { Observed } from '../base/observed.ts';
 import { takesNoWrites } from '../data/database-state.ts';
+import type { LedgerEvent } from '../events/events.ts';
 import { doChecksPass, getChecks } from '../plan/health/checks.ts';
 import { isTargetHealth } from '../plan/health/closed.ts';
 import type { SuccessHistory } from '../plan/health/health-answer.ts';
@@ -14,7 +15,6 @@ import {
   type Placement,
 } from '../plan/placement/placement.ts';
 import { getUserAccess } from '../plan/placement/user-access.ts';
-import type { LedgerEvent } from '../events/events.ts';
 
 /** An observed placement, plus the history carried over from earlier records, so that readers need only the newest event. */
 export interface RecordedPlacement {

@@ -1,6 +1,11 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { needsWritesStopped } from '../data/kinds.ts';
+import { findPartnerWait, hasMoveBegun } from '../operation/groups/partner-wait.ts';
+import { findIntendedRegion } from '../operation/intent.ts';
+import type { Operation } from '../operation/operation.ts';
+import { hasOnlyFailedCalls } from '../operation/stall.ts';
+import { listUserObservations } from '../operation/users.ts';
 import {
   canWriteIfRoutedTo,
   getRegionPlacement,
@@ -10,11 +15,6 @@ import {
 import { summarizeUsers, type UnverifiedMove } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
-import { findPartnerWait, hasMoveBegun } from '../operation/groups/partner-wait.ts';
-import { findIntendedRegion } from '../operation/intent.ts';
-import type { Operation } from '../operation/operation.ts';
-import { hasOnlyFailedCalls } from '../operation/stall.ts';
-import { listUserObservations } from '../operation/users.ts';
 import { mayReachSecondWriter } from './test-write.ts';
 
 /** Returns whether the observation would say "served" without a write, although Muster could try one. Pure. */

@@ -2,6 +2,9 @@ import { isNotFound } from '../base/observed.ts';
 import { isFindingOfKind } from '../checks/finding-ids.ts';
 import { isInstanceStarting } from '../data/added-instance.ts';
 import { mayWorkUnrepaired, takesNoWrites } from '../data/database-state.ts';
+import type { Readiness } from '../events/readiness.ts';
+import { findIntendedRegion } from '../operation/intent.ts';
+import type { Operation } from '../operation/operation.ts';
 import { areChecksMixed, getChecks } from '../plan/health/checks.ts';
 import {
   canWriteIfRoutedTo,
@@ -14,9 +17,6 @@ import {
 } from '../plan/placement/placement.ts';
 import { summarizeUsers } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
-import { findIntendedRegion } from '../operation/intent.ts';
-import type { Operation } from '../operation/operation.ts';
-import type { Readiness } from '../events/readiness.ts';
 
 /** Returns whether a test write through the application's public name is needed to tell whether users are served. Pure. */
 export function isTestWriteDue(placement: Placement): boolean {

@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
-import { getStepTitleForApp } from '../wording/text.ts';
-import type { Operation } from '../operation/operation.ts';
-import { describeUnneededStep, type StepDefinition, type StepDescription } from '../runner/step-definition.ts';
 import type { StepId } from '../base/step-rules.ts';
+import type { Operation } from '../operation/operation.ts';
 import { findOwnStep } from '../plan/own-steps.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
+import { describeUnneededStep, type StepDefinition, type StepDescription } from '../runner/step-definition.ts';
+import { getStepTitleForApp } from '../wording/text.ts';
 import { listSteps } from './registry.ts';
 
 export interface DescribedStep {

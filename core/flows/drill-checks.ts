@@ -1,11 +1,11 @@
 import { type DrillStepCheck, formatDrillStepChecks } from '../base/check-results.ts';
+import type { StepId } from '../base/step-rules.ts';
 import { findVerdict } from '../base/verdicts.ts';
+import { joinVerdict, type Verdict } from '../events/verdict.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../operation/drill-growth.ts';
 import type { StepState } from '../operation/folds/steps.ts';
 import type { Operation } from '../operation/operation.ts';
 import { getStepData } from '../runner/step-data.ts';
-import type { StepId } from '../base/step-rules.ts';
-import { joinVerdict, type Verdict } from '../events/verdict.ts';
 import { listVisibleSteps } from './describe.ts';
 import { listDrillLeftovers } from './drill-leftovers.ts';
 

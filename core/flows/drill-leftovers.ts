@@ -1,7 +1,7 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
+import type { Operation } from '../operation/operation.ts';
 import { formatAct } from '../wording/acts.ts';
 import { formatFailedAdjustment } from '../wording/resources.ts';
-import type { Operation } from '../operation/operation.ts';
 
 /** Returns what a drill changed and Muster has not seen restored. Empty while the drill runs. */
 export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation): readonly string[] {

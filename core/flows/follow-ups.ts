@@ -6,20 +6,24 @@ import { isFormerHome } from '../base/side.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { isDatabaseStopped } from '../data/stopped-database.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import { formatList } from '../wording/block-kit.ts';
-import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback, isStandingPromote } from '../operation/intent.ts';
 import type { LedgerEvent } from '../events/events.ts';
+import type { Readiness } from '../events/readiness.ts';
 import type { LastingTask } from '../ledger/operation-index.ts';
+import {
+  findFenceHolder,
+  findIntentHolder,
+  isBackHomeWithoutFailback,
+  isStandingPromote,
+} from '../operation/intent.ts';
 import { listLeftBehind } from '../operation/left-behind.ts';
 import type { Operation } from '../operation/operation.ts';
-import type { Readiness } from '../events/readiness.ts';
 import type { WatchFindings } from '../plan/assessment/watch-findings.ts';
 import { hasNothingToFence, staysRunningWhenLeft } from '../plan/capacity/without-services.ts';
 import { findPartedRegion } from '../plan/placement/old-writer.ts';
 import type { Placement } from '../plan/placement/placement.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
 import {
   findFencedTimeBeforeUnreachable,
@@ -35,6 +39,7 @@ import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
 import { isStandbyDetachedBy } from '../steps/verify/detached-database.ts';
 import { listFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
+import { formatList } from '../wording/block-kit.ts';
 import { type BackupFollowUp, getBackupListedUntil_ms, listBackupFollowUps } from './backup-follow-ups.ts';
 import { type JobsFollowUp, listJobsFollowUps } from './job-follow-ups.ts';
 import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-work.ts';

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
-import { formatList } from '../wording/block-kit.ts';
 import { findMoveJobs, findMoveWithJobs, mayJobsWait } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
+import { formatList } from '../wording/block-kit.ts';
 
 /** Jobs wait in the region that the application has left, or Muster does not know that none do. */
 export interface JobsFollowUp {

@@ -1,6 +1,6 @@
 import { OPERATION_KINDS, type OperationKind } from '../base/kinds.ts';
-import type { StepDefinition } from '../runner/step-definition.ts';
 import type { StepId } from '../base/step-rules.ts';
+import type { StepDefinition } from '../runner/step-definition.ts';
 import type { OperationDefinition } from './definition.ts';
 import { drillOperation } from './drill.ts';
 import { failbackOperation } from './failback.ts';

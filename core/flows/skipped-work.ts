@@ -1,13 +1,13 @@
+import type { StepId } from '../base/step-rules.ts';
 import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import { escapeInline, formatList, quoteText } from '../wording/block-kit.ts';
-import { quoteStepTitle, withFullStop } from '../wording/text.ts';
 import { isBackHomeWithoutFailback } from '../operation/intent.ts';
 import type { Operation } from '../operation/operation.ts';
-import type { StepId } from '../base/step-rules.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { SHARED_CACHE_TEXT } from '../steps/promote-caches/definition.ts';
 import { hasCapacityNote, isLeftBehind, listSkippedServices } from '../steps/scale-out/skipped.ts';
 import { wereLateWorkersStarted } from '../steps/switch-workers/worker-starts.ts';
+import { escapeInline, formatList, quoteText } from '../wording/block-kit.ts';
+import { quoteStepTitle, withFullStop } from '../wording/text.ts';
 
 /**
  * Steps that people must finish by hand after a skip. Skipped traffic, copies and infrastructure code have separate

@@ -1,6 +1,6 @@
+import type { RescueSnapshot } from '../events/report.ts';
 import { findIntentHolder } from '../operation/intent.ts';
 import type { Operation } from '../operation/operation.ts';
-import type { RescueSnapshot } from '../events/report.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 
 /** The task to recover the rows that a failover lost, from Aurora's snapshot of them. */

@@ -1,6 +1,6 @@
-import { getOperationKindTitle } from '../wording/text.ts';
 import type { Operation } from '../operation/operation.ts';
 import type { Plan } from '../plan/plan.ts';
+import { getOperationKindTitle } from '../wording/text.ts';
 
 /** The sentences that differ between operations. No member has a default, so a new operation cannot inherit a false one. */
 export interface Wording {

@@ -1,8 +1,5 @@
 import { dropRepeatedParts } from '../base/left-behind.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../operation/folds/extension.ts';
-import * as kit from '../wording/block-kit.ts';
-import { formatLossShort } from '../wording/loss.ts';
-import { formatExpectedDowntime, formatSlackTime, quoteFirstSentence } from '../wording/text.ts';
 import { findWaveStage } from '../operation/groups/wave-stages.ts';
 import { listLeftBehind } from '../operation/left-behind.ts';
 import type { Operation } from '../operation/operation.ts';
@@ -12,6 +9,9 @@ import { formatLeftBehindList } from '../slack/messages/left-behind.ts';
 import { isAskedAgain } from '../slack/messages/stage.ts';
 import { findOpenApproval, getPhase } from '../slack/messages/state.ts';
 import { describeStopInGroup } from '../slack/messages/stopped-call.ts';
+import * as kit from '../wording/block-kit.ts';
+import { formatLossShort } from '../wording/loss.ts';
+import { formatExpectedDowntime, formatSlackTime, quoteFirstSentence } from '../wording/text.ts';
 import {
   formatGroupSummary,
   hasMemberRecovered,

@@ -1,10 +1,9 @@
 import type { Config } from '../base/config/schema.ts';
 import { hasUnconfirmedStore } from '../data/stores.ts';
-import { formatList } from '../wording/block-kit.ts';
+import { getTotalOutage_s } from '../events/report.ts';
 import { mayHaveMovedApplication } from '../operation/intent.ts';
 import { findMoveJobs, mayJobsWait } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
-import { getTotalOutage_s } from '../events/report.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { listLeftItems } from '../slack/messages/end-summary.ts';
 import {
@@ -15,6 +14,7 @@ import {
   UNTIL_FAILBACK_LABEL,
 } from '../slack/messages/left-to-do.ts';
 import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
+import { formatList } from '../wording/block-kit.ts';
 
 /** The most to-do instructions that fit in one Slack section. The thread has each application's full list. */
 const MAX_INSTRUCTIONS = 6;

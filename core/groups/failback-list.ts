@@ -1,13 +1,13 @@
 import { formatModeLine, type Mode, mayMove } from '../base/mode.ts';
 import { formatCount } from '../base/units.ts';
-import * as kit from '../wording/block-kit.ts';
 import { formatWaitUntilHome } from '../evidence/earlier-waves.ts';
 import { isRoutedAway } from '../operation/location.ts';
 import { chooseNextMove, type NextMove, pickByMove } from '../plan/assessment/next-move.ts';
 import { renderModalView } from '../slack/messages/view.ts';
+import { renderApplicationButton, renderOpenButton } from '../status/buttons.ts';
 import { toOverviewFacts } from '../status/home-tab/move-facts.ts';
 import type { ApplicationOverview, UnreadOverview } from '../status/home-tab/overview.ts';
-import { renderApplicationButton, renderOpenButton } from '../status/buttons.ts';
+import * as kit from '../wording/block-kit.ts';
 
 /** Only this button requests a wave. The typed command stays a list, so a script's answers cannot start one. */
 export const OPEN_WAVE_ACTION = 'modal:open-wave';

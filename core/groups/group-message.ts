@@ -1,10 +1,8 @@
+import { canOfferAbort } from '../approvals/open-choices.ts';
+import { getDeclineEffect } from '../approvals/rounds.ts';
 import { type Identity, listIdentities } from '../base/people.ts';
 import { formatCount } from '../base/units.ts';
 import { findWaves } from '../config/groups.ts';
-import { canOfferAbort } from '../approvals/open-choices.ts';
-import { getDeclineEffect } from '../approvals/rounds.ts';
-import * as kit from '../wording/block-kit.ts';
-import { formatSlackTime, replaceSlackDatesWithUtc } from '../wording/text.ts';
 import { formatGroupTitle, type GroupRequest, isWaveRequest } from '../events/group-request.ts';
 import { listAskedTogether } from '../operation/groups/wave-stages.ts';
 import { getCurrentRound, type Operation } from '../operation/operation.ts';
@@ -19,6 +17,8 @@ import {
   getPhase,
   listPeopleToNotify,
 } from '../slack/messages/state.ts';
+import * as kit from '../wording/block-kit.ts';
+import { formatSlackTime, replaceSlackDatesWithUtc } from '../wording/text.ts';
 import { getApprovalStatus, STILL_NEEDED_LABEL, WHY_LABEL } from './approval-status.ts';
 import { formatGroupDeadlines, formatGroupEndLines } from './end-lines.ts';
 import { RECOVERED_LABELS } from './lines.ts';

@@ -1,25 +1,11 @@
+import { getRequiredConfirmation } from '../approvals/solo-approval.ts';
 import type { Config } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { formatCount } from '../base/units.ts';
-import { getRequiredConfirmation } from '../approvals/solo-approval.ts';
-import {
-  context,
-  type ModalView,
-  packSections,
-  quotePerson,
-  quoteText,
-  section,
-  sectionWithButton,
-} from '../wording/block-kit.ts';
-import {
-  formatGroupSubject,
-  type GroupRequest,
-  getGroupMoveKind,
-  isWaveRequest,
-} from '../events/group-request.ts';
+import type { PersonLock } from '../events/events.ts';
+import { formatGroupSubject, type GroupRequest, getGroupMoveKind, isWaveRequest } from '../events/group-request.ts';
 import { getMemberIndex } from '../operation/groups/groups.ts';
 import type { WaveStage } from '../operation/groups/wave-stages.ts';
-import type { PersonLock } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
 import { buildTargetRegionConfirmation } from '../plan/approval.ts';
 import {
@@ -37,6 +23,15 @@ import { formatApprovalNote, REQUEST_LABEL, type ReasonModalKind } from '../slac
 import { formatPersonName } from '../slack/messages/state.ts';
 import { renderModalView } from '../slack/messages/view.ts';
 import { renderOpenRequestButton } from '../status/buttons.ts';
+import {
+  context,
+  type ModalView,
+  packSections,
+  quotePerson,
+  quoteText,
+  section,
+  sectionWithButton,
+} from '../wording/block-kit.ts';
 import {
   formatGroupSummary,
   formatMemberLines,

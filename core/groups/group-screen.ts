@@ -1,6 +1,5 @@
-import { groupBy } from '../base/group-by.ts';
 import { withPendingPlan } from '../approvals/rounds.ts';
-import { getOperationKindTitle } from '../wording/text.ts';
+import { groupBy } from '../base/group-by.ts';
 import { formatGroupSubject, getCommandTarget } from '../events/group-request.ts';
 import { isAwaitingWave } from '../operation/groups/groups.ts';
 import type { Operation } from '../operation/operation.ts';
@@ -8,6 +7,10 @@ import { NOTHING_TO_DO } from '../slack/messages/next-command.ts';
 import { formatSoloOrArmedWarning } from '../slack/messages/root-top.ts';
 import { getPhase } from '../slack/messages/state.ts';
 import { findReadyAt, isBeingPrepared } from '../steps/preflight/wave-wait.ts';
+import { formatApprovalChoices, listDecisions } from '../terminal/decisions.ts';
+import { describeEnd, listNotices } from '../terminal/operation-screen.ts';
+import type { ScreenDecision, ScreenEnd, Verdict, WatchScreen } from '../terminal/screen.ts';
+import { getOperationKindTitle } from '../wording/text.ts';
 import { getGroupStatus, listRestOfGroupLines } from './group-message.ts';
 import { isQuestionIncomplete } from './notification.ts';
 import { listLeftOutNames, listMoves } from './own-moves.ts';
@@ -20,9 +23,6 @@ import {
   listMembersPausedForWave,
 } from './state.ts';
 import type { GroupView } from './view.ts';
-import { formatApprovalChoices, listDecisions } from '../terminal/decisions.ts';
-import { describeEnd, listNotices } from '../terminal/operation-screen.ts';
-import type { ScreenDecision, ScreenEnd, Verdict, WatchScreen } from '../terminal/screen.ts';
 
 /** Returns what a terminal shows of a group. It has no events, so each change of a member's state is a notice. Pure. */
 export function buildGroupScreen(view: GroupView): WatchScreen {

@@ -1,3 +1,4 @@
+import { withPendingPlan } from '../approvals/rounds.ts';
 import type { Config } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
 import { mayDeleteDatabase } from '../base/mode.ts';
@@ -6,21 +7,17 @@ import { formatCount } from '../base/units.ts';
 import { getMoveRules, isWriterMove, leavesOldWriter } from '../data/kinds.ts';
 import { getRebuild } from '../data/rebuild.ts';
 import { getLargestLoss_s } from '../data/stores.ts';
-import { isAwaitingRecheck } from '../operation/folds/drafts.ts';
-import { withPendingPlan } from '../approvals/rounds.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import { hasFurtherEntrances } from '../operation/entrances.ts';
-import { formatList, quoteProse, quoteText } from '../wording/block-kit.ts';
-import { formatLossShort } from '../wording/loss.ts';
-import { capitalize, formatExpectedDowntime, quoteFirstSentence, withFullStop } from '../wording/text.ts';
+import type { PlanChoice } from '../events/events.ts';
 import { type GroupRequest, isWaveRequest } from '../events/group-request.ts';
+import { hasFurtherEntrances } from '../operation/entrances.ts';
+import { isAwaitingRecheck } from '../operation/folds/drafts.ts';
 import { needsOwnDecision } from '../operation/groups/groups.ts';
 import { needsOwnFailback } from '../operation/groups/wave-stages.ts';
 import { findHomeRecovery } from '../operation/home-recovery.ts';
-import type { PlanChoice } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
 import { ROLLBACK_ADVICE } from '../plan/placement/rollback-advice.ts';
 import { isMoveFromHome, type Plan } from '../plan/plan.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { areWritesUntried, pickAvailabilityWording } from '../plan/untried-writes.ts';
 import { formatDecisionWarnings, listCutWarnings, WHOLE_WARNINGS_HEADING } from '../slack/messages/decision.ts';
 import { listCurrentRollbackAdvice } from '../slack/messages/partial-outage.ts';
@@ -29,6 +26,9 @@ import { getApprovalStage } from '../slack/messages/stage.ts';
 import { canFailbackWait } from '../steps/diagnosis/waiting-failback.ts';
 import { listHomeReadinessDoubts } from '../steps/preflight/doubts.ts';
 import { mayFailbackBeUrgent } from '../steps/preflight/wave-wait.ts';
+import { formatList, quoteProse, quoteText } from '../wording/block-kit.ts';
+import { formatLossShort } from '../wording/loss.ts';
+import { capitalize, formatExpectedDowntime, quoteFirstSentence, withFullStop } from '../wording/text.ts';
 
 /** The data for one application's line in a group's message or dialog. */
 export type MemberPlan = Pick<PlanChoice, 'plan' | 'facts'> & {

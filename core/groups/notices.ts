@@ -1,10 +1,8 @@
+import { listEligibleApprovers } from '../approvals/voters.ts';
 import type { Config } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
-import { listEligibleApprovers } from '../approvals/voters.ts';
-import { formatList } from '../wording/block-kit.ts';
-import { getHomeRegion } from '../wording/text.ts';
-import type { GroupRequest } from '../events/group-request.ts';
 import type { LedgerEvent } from '../events/events.ts';
+import type { GroupRequest } from '../events/group-request.ts';
 import type { Operation } from '../operation/operation.ts';
 import { isMove } from '../plan/plan.ts';
 import {
@@ -13,6 +11,8 @@ import {
   listNextActions,
 } from '../slack/messages/next-action.ts';
 import { formatMentionPrefix, getPhase, listPeopleToNotify } from '../slack/messages/state.ts';
+import { formatList } from '../wording/block-kit.ts';
+import { getHomeRegion } from '../wording/text.ts';
 import { getGroupStatus, MAX_GROUP_MENTIONS } from './group-message.ts';
 import { getTeamKey, hasOwnApprovers } from './teams.ts';
 import type { GroupView } from './view.ts';

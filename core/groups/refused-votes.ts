@@ -1,9 +1,9 @@
 import type { Config } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
-import { formatList } from '../wording/block-kit.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
 import { formatUncountedVote } from '../slack/messages/thread-votes.ts';
+import { formatList } from '../wording/block-kit.ts';
 
 /**
  * Returns a line for each vote that did not count, with its applications. Skips the votes in `notifiedKeys`, and

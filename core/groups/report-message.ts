@@ -1,12 +1,12 @@
 import { groupBy } from '../base/group-by.ts';
 import { formatCount } from '../base/units.ts';
+import type { Operation } from '../operation/operation.ts';
+import { isMove } from '../plan/plan.ts';
+import { formatRounds, type RoundDecision } from '../report/rounds.ts';
+import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
 import { quoteText } from '../wording/block-kit.ts';
 import { getDowntimeRange } from '../wording/figures.ts';
 import { formatSlackDateTime, getOperationKindTitle, withFullStop } from '../wording/text.ts';
-import type { Operation } from '../operation/operation.ts';
-import { isMove } from '../plan/plan.ts';
-import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
-import { formatRounds, type RoundDecision } from '../report/rounds.ts';
 
 interface ReportedMember {
   readonly application: string;

@@ -1,7 +1,7 @@
 import type { Config } from '../base/config/schema.ts';
+import type { PlanChoice } from '../events/events.ts';
 import { type GroupRequest, getGroupMoveKind, isWaveRequest } from '../events/group-request.ts';
 import { listDirectPartners } from '../operation/groups/partners.ts';
-import type { PlanChoice } from '../events/events.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 
 export type MemberChoice = Pick<PlanChoice, 'plan' | 'facts'>;

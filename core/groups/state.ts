@@ -1,8 +1,8 @@
+import { findPauseDecision } from '../approvals/pause-decision.ts';
 import type { Config } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
 import { isWriterMove } from '../data/kinds.ts';
-import { findPauseDecision } from '../approvals/pause-decision.ts';
-import { formatList } from '../wording/block-kit.ts';
+import type { OperationOutcome } from '../events/events.ts';
 import { hasReachedGoal } from '../operation/goal-state.ts';
 import {
   hasTargetServedUsers,
@@ -13,7 +13,6 @@ import {
 } from '../operation/groups/groups.ts';
 import { findPartnerWait } from '../operation/groups/partner-wait.ts';
 import { findWaveStage } from '../operation/groups/wave-stages.ts';
-import type { OperationOutcome } from '../events/events.ts';
 import { getCurrentRound, type Operation } from '../operation/operation.ts';
 import { findPendingAbort } from '../operation/stall.ts';
 import { isWriterBackInOldRegion } from '../operation/writer-reversal.ts';
@@ -21,6 +20,7 @@ import { listNextActions, type NextAction } from '../slack/messages/next-action.
 import { findOpenApproval, getPhase } from '../slack/messages/state.ts';
 import { isWaitingForWave } from '../steps/preflight/wave-wait.ts';
 import { listFailedPages } from '../steps/verify/failed-smoke-tests.ts';
+import { formatList } from '../wording/block-kit.ts';
 import { listMoves } from './own-moves.ts';
 import type { GroupView } from './view.ts';
 

@@ -1,9 +1,9 @@
 import type { Config } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import { formatList, quoteText } from '../wording/block-kit.ts';
 import type { Operation } from '../operation/operation.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { findOpenApproval, getPhase, listPendingApprovers } from '../slack/messages/state.ts';
+import { formatList, quoteText } from '../wording/block-kit.ts';
 
 /**
  * The most teams to name, so that the buttons stay on a phone's first screen. The mentions and the thread cover the

@@ -3,8 +3,8 @@ import { groupBy } from '../base/group-by.ts';
 import { mayMove } from '../base/mode.ts';
 import { listDirectPartners } from '../operation/groups/partners.ts';
 import { pickByMove } from '../plan/assessment/next-move.ts';
-import { mayFailbackBeUrgent } from '../steps/preflight/wave-wait.ts';
 import type { ApplicationOverview, UnreadOverview } from '../status/home-tab/overview.ts';
+import { mayFailbackBeUrgent } from '../steps/preflight/wave-wait.ts';
 import { type FailbackEntry, isEntryOpen, type WaveOffer } from './failback-list.ts';
 import { findHeldMembers } from './shared-databases.ts';
 

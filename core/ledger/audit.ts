@@ -1,9 +1,9 @@
 import { isSameAct } from '../aws/acts.ts';
 import type { Result } from '../base/result.ts';
 import type { StreamNames } from '../base/streams.ts';
+import { EVENT_VERSION, type LedgerEvent, type LedgerRecord } from '../events/events.ts';
 import { formatAct } from '../wording/acts.ts';
 import { containsStreamHead } from './chain.ts';
-import { EVENT_VERSION, type LedgerEvent, type LedgerRecord } from '../events/events.ts';
 import { describeChainFault, parseStoredEvent } from './stored.ts';
 
 /** A raw item of the ledger's DynamoDB table. Items that Muster wrote have all fields. */

@@ -1,6 +1,12 @@
 import { toCanonicalJson } from '../base/canonical.ts';
 import type { Stream } from '../base/streams.ts';
-import { EVENT_VERSION, type LedgerEvent, type LedgerRecord, type NewEvent, type StreamHead } from '../events/events.ts';
+import {
+  EVENT_VERSION,
+  type LedgerEvent,
+  type LedgerRecord,
+  type NewEvent,
+  type StreamHead,
+} from '../events/events.ts';
 
 export const getStreamHead = (records: readonly LedgerRecord[]): StreamHead => {
   const last = records.at(-1);

@@ -1,5 +1,5 @@
-import { listActiveLocks } from './person-locks.ts';
 import type { LedgerEvent } from '../events/events.ts';
+import { listActiveLocks } from './person-locks.ts';
 
 /** Most follow-ups belong to the last few moves, so older dismissals seldom have an effect. */
 const MAX_DISMISSALS_PER_KIND = 10;

@@ -1,6 +1,6 @@
 import { findKindTraits } from '../base/kinds.ts';
-import { foldOperation, type Operation } from '../operation/operation.ts';
 import { EVENT_VERSION, type LedgerEvent } from '../events/events.ts';
+import { foldOperation, type Operation } from '../operation/operation.ts';
 
 type Events = readonly LedgerEvent[];
 

@@ -1,6 +1,6 @@
 import { toCanonicalJson } from '../base/canonical.ts';
-import { serializeEvent } from './chain.ts';
 import type { LedgerEvent, LedgerRecord } from '../events/events.ts';
+import { serializeEvent } from './chain.ts';
 import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 
 /** Parses a stored event and upgrades it to the current format. Throws if the text is not JSON. */

@@ -2,8 +2,8 @@ import type { Act, DnsNameAndTypes } from '../aws/acts.ts';
 import type { Adjustment, FailedAdjustment } from '../aws/changes.ts';
 import type { FailureCause } from '../base/observed.ts';
 import type { Resource, ResourceKind } from '../base/resources.ts';
-import type { Note } from '../events/notes.ts';
 import type { LedgerEvent } from '../events/events.ts';
+import type { Note } from '../events/notes.ts';
 
 /** An event as it is stored, whatever its version. */
 export interface StoredEvent {

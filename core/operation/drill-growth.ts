@@ -3,8 +3,8 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { isOnlyServerless } from '../plan/capacity/capacity-calls.ts';
 import { lacksServices } from '../plan/capacity/without-services.ts';
 import { getApprovedApp } from '../plan/terms.ts';
-import type { Operation } from './operation.ts';
 import type { RecordedAct } from './folds/recorded-acts.ts';
+import type { Operation } from './operation.ts';
 
 export const NOTHING_STARTED_TEXT = 'No new task was started, so this drill does not show that the standby can grow.';
 /** Follows "passed" in a view that has one line for a drill. */

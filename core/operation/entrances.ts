@@ -1,9 +1,9 @@
 import { listFurtherEntrances } from '../base/config/entrances.ts';
+import type { Note } from '../events/notes.ts';
 import { areUsersDown } from '../plan/placement/user-state.ts';
 import { isMove } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
 import type { Operation } from './operation.ts';
-import type { Note } from '../events/notes.ts';
 
 export type EntranceCheck = Extract<Note, { kind: 'entrances-checked' }>;
 

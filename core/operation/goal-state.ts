@@ -1,9 +1,9 @@
 import { type DatabaseObserved, findWriter } from '../aws/topology.ts';
 import type { Observed } from '../base/observed.ts';
+import type { StepId } from '../base/step-rules.ts';
 import { getWriterKind } from '../data/database-state.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Operation } from './operation.ts';
-import type { StepId } from '../base/step-rules.ts';
 
 /**
  * Returns whether the step ended as `done` or `adopted`. Muster does not recheck the goal of a skipped or best-effort

@@ -1,10 +1,10 @@
 import { isFormerHome, type Side } from '../base/side.ts';
 import { getMoveRules } from '../data/kinds.ts';
+import type { LedgerEvent } from '../events/events.ts';
 import { deriveIntent, type Intent } from '../plan/intent.ts';
 import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { findUnsettledInterruption } from './folds/interruption.ts';
 import { hasReachedGoal } from './goal-state.ts';
-import type { LedgerEvent } from '../events/events.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 import { secondsSince } from './waiting.ts';
 

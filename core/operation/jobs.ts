@@ -1,12 +1,12 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import type { Side } from '../base/side.ts';
+import type { JobsNote } from '../events/notes.ts';
 import { keepsOwnJobs } from '../plan/job-notices.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
 import { findIntentHolder, isBackHomeWithoutFailback } from './intent.ts';
 import type { Operation } from './operation.ts';
-import type { JobsNote } from '../events/notes.ts';
 import { isWriterBackInOldRegion } from './writer-reversal.ts';
 
 /** What the ledger knows of the jobs that a move has left in one region. */

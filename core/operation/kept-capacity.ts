@@ -1,9 +1,9 @@
 import type { Capacity } from '../aws/capacity.ts';
 import { type Change, isKept } from '../aws/changes.ts';
 import { getResourceKey } from '../base/resources.ts';
+import type { OperationOutcome } from '../events/events.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
-import type { OperationOutcome } from '../events/events.ts';
 import type { Operation } from './operation.ts';
 import { type DesiredSetting, getPreviousCapacity, listAllActs } from './undo.ts';
 

@@ -1,6 +1,6 @@
 import type { LeftBehind } from '../base/left-behind.ts';
-import type { PlanFacts } from '../plan/plan.ts';
 import type { GroupRequest } from '../events/group-request.ts';
+import type { PlanFacts } from '../plan/plan.ts';
 import type { Operation } from './operation.ts';
 
 /** Returns what a plan leaves behind, without the applications that its group moves or has found in the standby. */

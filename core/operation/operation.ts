@@ -1,18 +1,18 @@
+import type { StepId } from '../base/step-rules.ts';
 import type { WriterMovement } from '../data/database-state.ts';
+import type { EventData, LedgerEvent, OperationOutcome } from '../events/events.ts';
+import type { Report } from '../events/report.ts';
 import type { UsersObserved } from '../plan/placement/users.ts';
 import type { MovePlan, Plan, PlanFacts } from '../plan/plan.ts';
+import { type AcceptedAbort, foldAbort, type NoReturn } from './folds/abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, withFenceRenewed } from './folds/home.ts';
 import { foldActivity, type OperationActivity } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
+import { findObservedNoReturn } from './folds/no-return.ts';
 import { foldPageFailure, type PageFailure } from './folds/page-failure.ts';
 import { foldRequest, type OperationRequest, readDraftedRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
 import { endResolvedPauses, foldStep, type StepState } from './folds/steps.ts';
-import type { EventData, LedgerEvent, OperationOutcome } from '../events/events.ts';
-import type { Report } from '../events/report.ts';
-import { type AcceptedAbort, foldAbort, type NoReturn } from './folds/abort.ts';
-import { findObservedNoReturn } from './folds/no-return.ts';
-import type { StepId } from '../base/step-rules.ts';
 
 /** An observation of the writer's location, with its time and the `movement` of the previous observation. */
 type WriterObservation = EventData['database-observed'] & {

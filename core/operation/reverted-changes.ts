@@ -2,8 +2,8 @@ import type { Act } from '../aws/acts.ts';
 import type { Change } from '../aws/changes.ts';
 import { findTool, formatStopAdvice } from '../base/controllers.ts';
 import { asObjectOrEmpty } from '../base/json.ts';
-import type { Operation } from './operation.ts';
 import type { ReadinessNotice } from '../events/readiness.ts';
+import type { Operation } from './operation.ts';
 
 /** The time allowed for eventual consistency. After it, every read is expected to show an accepted change. */
 export const CHANGE_SHOWS_WITHIN_S = 30;

@@ -1,12 +1,12 @@
 import type { Dials } from '../aws/dials.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
+import type { StepId } from '../base/step-rules.ts';
 import { getRunMode } from '../plan/live-drill.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import { findIntentHolder, isSuccessfulMove } from './intent.ts';
 import type { Operation } from './operation.ts';
-import type { StepId } from '../base/step-rules.ts';
 
 const hasActed = ({ steps }: Operation, step: StepId): boolean => (steps.get(step)?.acts.length ?? 0) > 0;
 

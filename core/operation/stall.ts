@@ -2,8 +2,8 @@ import { isApprovedByMuster } from './armed.ts';
 import type { StepState } from './folds/steps.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
-import { getUserState } from './users.ts';
 import { findStoppedCall } from './stopped-call.ts';
+import { getUserState } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
 /**

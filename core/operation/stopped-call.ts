@@ -1,5 +1,5 @@
-import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 import type { Note } from '../events/notes.ts';
+import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 
 /** Why the runner has stopped trying to move the writer: the call is held, or its approval has lapsed. */
 export type StoppedCall = Extract<Note, { kind: 'call-held' | 'approval-lapsed' }> & { readonly at: string };

@@ -7,13 +7,13 @@ import { isObject } from '../base/json.ts';
 import { compareByTime } from '../base/order.ts';
 import { getResourceKey } from '../base/resources.ts';
 import { getOtherSide, getSide, type Side } from '../base/side.ts';
+import { getStepRules, type StepId } from '../base/step-rules.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { isMove, isMoveFromHome } from '../plan/plan.ts';
 import { getIntent, isFencing, isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { hasSetRotation } from './rotation.ts';
-import { getStepRules, type StepId } from '../base/step-rules.ts';
 
 /** A resource to restore to the previous state that the ledger recorded. */
 export type RestoreTarget = { readonly change: Change; readonly side: Side } & (

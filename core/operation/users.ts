@@ -1,13 +1,13 @@
 import { compareByTime } from '../base/order.ts';
+import type { StepId } from '../base/step-rules.ts';
 import { needsWritesStopped } from '../data/kinds.ts';
+import { isFenceConfirmed } from '../events/fence.ts';
 import { isServedOnlyByWorkers } from '../plan/capacity/capacity-calls.ts';
 import { areUsersDown, classifyUsers, type UserState } from '../plan/placement/user-state.ts';
 import type { UsersObserved } from '../plan/placement/users.ts';
 import { getApprovedApp } from '../plan/terms.ts';
-import { isFenceConfirmed } from '../events/fence.ts';
-import type { Operation } from './operation.ts';
 import type { RecordedAct } from './folds/recorded-acts.ts';
-import type { StepId } from '../base/step-rules.ts';
+import type { Operation } from './operation.ts';
 
 /**
  * Returns the observations of whether users are served, oldest first. They come from each plan and from the

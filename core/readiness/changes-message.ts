@@ -1,9 +1,9 @@
 import { formatCount } from '../base/units.ts';
 import { isArmingFinding, isFindingOfKind } from '../checks/finding-ids.ts';
+import type { NotifiedFinding, ReadinessFinding } from '../events/readiness.ts';
 import { formatBold, formatList, type Message, packSections, quoteText } from '../wording/block-kit.ts';
 import { toMessage } from '../wording/message.ts';
 import { withFullStop } from '../wording/text.ts';
-import type { NotifiedFinding, ReadinessFinding } from '../events/readiness.ts';
 import { mergeProblems } from './causes.ts';
 import type { ReadinessChanges } from './changes.ts';
 import { formatFix, VERDICT_EMOJI } from './readiness-message.ts';

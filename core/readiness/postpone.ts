@@ -1,6 +1,6 @@
+import type { StepId } from '../base/step-rules.ts';
 import { isRebuildOnly } from '../data/rebuild.ts';
 import type { Operation } from '../operation/operation.ts';
-import type { StepId } from '../base/step-rules.ts';
 import { secondsSince } from '../operation/waiting.ts';
 import { isMove } from '../plan/plan.ts';
 

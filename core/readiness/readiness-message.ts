@@ -4,20 +4,20 @@ import { mayDrill } from '../base/mode.ts';
 import { formatCount } from '../base/units.ts';
 import { isArmingFinding, isUnchecked } from '../checks/finding-ids.ts';
 import { formatCommonCause, RETRY_FIX, RETRY_TEXT } from '../checks/unanswered.ts';
-import { escapeInline, formatBold, quoteFix, quoteText, SLACK_LIMITS } from '../wording/block-kit.ts';
-import { formatDuration, formatSlackDateTime, getElapsed_s, withFullStop } from '../wording/text.ts';
 import {
   listStandbyFindings,
   type Readiness,
   type ReadinessFinding,
   type ReadinessSnapshot,
 } from '../events/readiness.ts';
-import { ANSWER_LABELS, formatLookup, STANDBY_ANSWER_TEXTS } from '../evidence/verdict/format.ts';
 import type { Reason, Verdict } from '../events/verdict.ts';
-import { explainStandingHold } from '../watch/armed/decide.ts';
+import { ANSWER_LABELS, formatLookup, STANDBY_ANSWER_TEXTS } from '../evidence/verdict/format.ts';
 import type { DrillsStatus } from '../status/data.ts';
 import { formatNextDrill } from '../status/drill-dates.ts';
 import { formatDrills } from '../status/status-ledger-message.ts';
+import { explainStandingHold } from '../watch/armed/decide.ts';
+import { escapeInline, formatBold, quoteFix, quoteText, SLACK_LIMITS } from '../wording/block-kit.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s, withFullStop } from '../wording/text.ts';
 import { type Cause, listCauses } from './causes.ts';
 import { isFindingFlapping } from './changes.ts';
 import { ALL_CHECKS } from './checks.ts';

@@ -1,7 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { isAdjustmentDue } from '../operation/adjustment-due.ts';
-import { getApprovedAppOr } from '../plan/terms.ts';
 import {
   findIntentHolder,
   isBackHomeWithoutFailback,
@@ -12,9 +11,10 @@ import {
 import { canRollbackWait } from '../operation/kept-capacity.ts';
 import type { Operation } from '../operation/operation.ts';
 import { hasSetRotation } from '../operation/rotation.ts';
-import { getStepData } from '../runner/step-data.ts';
 import { planRollback } from '../operation/undo.ts';
 import { hasBegunUserMove } from '../operation/writer-reversal.ts';
+import { getApprovedAppOr } from '../plan/terms.ts';
+import { getStepData } from '../runner/step-data.ts';
 import { findBake } from '../slack/bake.ts';
 import { findInterruption } from '../steps/interruption.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';

@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getOtherSide, type Side } from '../base/side.ts';
+import { RECENT_OPERATION_COUNT } from '../ledger/operation-index.ts';
 import { isMoveUnderWay } from '../operation/intent.ts';
 import { findMoveJobs, findMoveWithJobs, getVacatedSide, mayJobsWait } from '../operation/jobs.ts';
-import { RECENT_OPERATION_COUNT } from '../ledger/operation-index.ts';
 import type { Operation } from '../operation/operation.ts';
 import { secondsSince } from '../operation/waiting.ts';
 import { doJobsFollow } from '../plan/job-notices.ts';

@@ -2,11 +2,11 @@ import type { JobObstacle } from '../aws/queues.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 import { formatCount } from '../base/units.ts';
+import type { JobsNote } from '../events/notes.ts';
+import { findMoveJobs, listJobsNotes } from '../operation/jobs.ts';
+import { secondsSince } from '../operation/waiting.ts';
 import { MISSING_JOBS_TEXT } from '../wording/jobs.ts';
 import { formatUtc } from '../wording/text.ts';
-import { findMoveJobs, listJobsNotes } from '../operation/jobs.ts';
-import type { JobsNote } from '../events/notes.ts';
-import { secondsSince } from '../operation/waiting.ts';
 import type { JobRoute } from './job-route.ts';
 
 /** What the reconciler has seen of a queue. */

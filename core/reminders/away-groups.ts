@@ -1,8 +1,8 @@
 import { addDays, type Day, formatDay } from '../base/calendar.ts';
 import type { Config } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
-import { formatList } from '../wording/block-kit.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
+import { formatList } from '../wording/block-kit.ts';
 import type { ReminderState } from './fold.ts';
 import type { ApplicationReminders, OpenIssue, Stay } from './round.ts';
 

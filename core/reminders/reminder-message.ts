@@ -2,6 +2,7 @@ import { countDaysBetween, type Day, formatDay } from '../base/calendar.ts';
 import type { Config } from '../base/config/schema.ts';
 import { formatCount } from '../base/units.ts';
 import { NOTHING_STARTED_CLAUSE } from '../operation/drill-growth.ts';
+import type { ReminderIds } from '../slack/inbound.ts';
 import {
   actions,
   type Block,
@@ -13,7 +14,6 @@ import {
   section,
 } from '../wording/block-kit.ts';
 import { toMessage } from '../wording/message.ts';
-import type { ReminderIds } from '../slack/inbound.ts';
 import { findScheduledRehearsal, formatDueIn, type PassedDrill } from './due.ts';
 import type { PassedOverPerson } from './events.ts';
 import type { ReminderAction } from './ids.ts';

@@ -1,16 +1,9 @@
 import { addDays, type Day, formatDay } from '../base/calendar.ts';
 import type { Config } from '../base/config/schema.ts';
-import {
-  type ModalView,
-  type Option,
-  plainText,
-  quotePerson,
-  quoteText,
-  section,
-} from '../wording/block-kit.ts';
 import type { ReminderIds } from '../slack/inbound.ts';
 import { renderReasonInput } from '../slack/messages/inputs.ts';
 import { renderModalView } from '../slack/messages/view.ts';
+import { type ModalView, type Option, plainText, quotePerson, quoteText, section } from '../wording/block-kit.ts';
 import type { NextRehearsal } from './due.ts';
 import type { Postponement } from './fold.ts';
 

@@ -1,8 +1,8 @@
 import type { StoreLoss } from '../data/store.ts';
 import type { OperationOutcome } from '../events/events.ts';
 import type { RunMode } from '../plan/live-drill.ts';
-import type { Finding } from './findings/fold.ts';
 import type { PastRunMetrics, ReportCriterion } from './criteria.ts';
+import type { Finding } from './findings/fold.ts';
 import type { Participant, ReportedVote } from './people.ts';
 import type { RoundDecision } from './rounds.ts';
 import type { TimelineSpan } from './timeline.ts';

@@ -1,9 +1,9 @@
-import { getApprovedApp } from '../plan/terms.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
-import { foldFindings } from './findings/fold.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import type { ReportContext } from './content.ts';
 import { toPastRunMetrics } from './criteria.ts';
+import { foldFindings } from './findings/fold.ts';
 
 /** `recentOperations` are those of the same application, oldest first. */
 export const buildReportContext = (

@@ -1,16 +1,16 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasUnconfirmedStore } from '../data/stores.ts';
-import { findProbableLoss, formatDowntime, formatUpperBound, getDowntimeRange } from '../wording/figures.ts';
-import { formatStoreLosses, formatUnconfirmedLoss } from '../wording/stores.ts';
-import { formatDuration } from '../wording/text.ts';
-import type { Operation } from '../operation/operation.ts';
 import type { Outage, Report } from '../events/report.ts';
+import type { Operation } from '../operation/operation.ts';
 import { getRunMode, type RunMode } from '../plan/live-drill.ts';
 import { isMove } from '../plan/plan.ts';
 import { areWritesUntried } from '../plan/untried-writes.ts';
 import { formatOutageSentence } from '../slack/messages/measured.ts';
 import { findIsolationResult } from '../steps/isolate/result.ts';
 import { describeFailedPages } from '../steps/verify/failed-smoke-tests.ts';
+import { findProbableLoss, formatDowntime, formatUpperBound, getDowntimeRange } from '../wording/figures.ts';
+import { formatStoreLosses, formatUnconfirmedLoss } from '../wording/stores.ts';
+import { formatDuration } from '../wording/text.ts';
 import { stripMrkdwn } from './strip-mrkdwn.ts';
 
 /** A target, the measured value, and how it was measured. */

@@ -1,8 +1,8 @@
 import { listFurtherEntrances } from '../base/config/entrances.ts';
-import { getApprovedApp } from '../plan/terms.ts';
 import { findLastEntranceCheck, listUnverifiedEntrances } from '../operation/entrances.ts';
 import type { Operation } from '../operation/operation.ts';
 import { isMove } from '../plan/plan.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import type { OperationReport } from './content.ts';
 
 /** Returns a row for each entrance of a move, the main one first. Empty if the application has only one. */

@@ -1,13 +1,13 @@
 import type { Config } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import { formatNamesById } from '../base/people.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import { hasDrillStartedNothing } from '../operation/drill-growth.ts';
-import { getElapsed_s, getOperationKindTitle } from '../wording/text.ts';
 import type { LedgerEvent, OperationOutcome } from '../events/events.ts';
+import { hasDrillStartedNothing } from '../operation/drill-growth.ts';
 import type { Operation } from '../operation/operation.ts';
 import { getRunMode, type RunMode } from '../plan/live-drill.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
+import { getElapsed_s, getOperationKindTitle } from '../wording/text.ts';
 import { toPastRunMetrics } from './criteria.ts';
 import { listReportedVotes, type ReportedVote } from './people.ts';
 import { listRounds, type RoundDecision } from './rounds.ts';

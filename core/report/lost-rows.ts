@@ -7,12 +7,12 @@ import {
   isMysql,
   type RestoredCopies,
 } from '../data/restored-copies.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import { formatUtc } from '../wording/text.ts';
 import type { Operation } from '../operation/operation.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { getStepData } from '../runner/step-data.ts';
 import { promoteDatabase } from '../steps/promote-database/definition.ts';
 import { type BaseBackup, findBaseBackup, findForcedPromotion } from '../steps/report/base-backup.ts';
+import { formatUtc } from '../wording/text.ts';
 import type { Instruction, OperationReport } from './content.ts';
 
 export const LOST_ROWS_TITLE = 'Find the lost rows';

@@ -1,5 +1,5 @@
-import { formatUtc } from '../wording/text.ts';
 import type { EventData, LedgerEvent } from '../events/events.ts';
+import { formatUtc } from '../wording/text.ts';
 import type { OperationReport, OutdatedFiles } from './content.ts';
 
 type Attachment = EventData['report-attached'];

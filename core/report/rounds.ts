@@ -2,8 +2,8 @@ import type { Config } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { formatNamesById } from '../base/people.ts';
 import type { ApprovalRound } from '../operation/folds/rounds.ts';
-import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import type { Operation } from '../operation/operation.ts';
+import { formatDuration, getElapsed_s } from '../wording/text.ts';
 
 type RoundSubject = 'start' | 'deletion' | 'move' | 'renewal' | 'new plan';
 

@@ -1,7 +1,7 @@
 import { formatCount } from '../base/units.ts';
+import { isMove } from '../plan/plan.ts';
 import { formatStoreLoss, formatStoreName } from '../wording/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s, NO_DATABASE_TITLE } from '../wording/text.ts';
-import { isMove } from '../plan/plan.ts';
 import type { Instruction, OperationReport } from './content.ts';
 import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
 import { LOST_ROWS_TITLE } from './lost-rows.ts';

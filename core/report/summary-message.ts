@@ -1,6 +1,9 @@
 import { formatCount } from '../base/units.ts';
 import { isArmedRequest } from '../operation/armed.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../operation/drill-growth.ts';
+import type { Operation } from '../operation/operation.ts';
+import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
+import { getAwsWait_s } from '../steps/report/aws-share.ts';
 import { formatBold, quotePerson, quoteText } from '../wording/block-kit.ts';
 import { isUpperBoundOnly } from '../wording/figures.ts';
 import {
@@ -11,9 +14,6 @@ import {
   shortenToSentences,
   withFullStop,
 } from '../wording/text.ts';
-import type { Operation } from '../operation/operation.ts';
-import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
-import { getAwsWait_s } from '../steps/report/aws-share.ts';
 import type { OperationReport } from './content.ts';
 import { formatOutdatedFiles } from './posted-files.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';

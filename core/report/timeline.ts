@@ -1,8 +1,8 @@
 import { compareByTime } from '../base/order.ts';
-import { formatAct } from '../wording/acts.ts';
-import { getStepTitle } from '../wording/text.ts';
 import type { StepOutcome } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
+import { formatAct } from '../wording/acts.ts';
+import { getStepTitle } from '../wording/text.ts';
 
 /** Something that took time, or happened at one instant (`until` equals `at`). Times are UTC, ISO 8601. */
 export interface TimelineSpan {

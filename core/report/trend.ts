@@ -1,5 +1,5 @@
-import { formatDuration, formatUtc } from '../wording/text.ts';
 import { formatMinutesSeconds } from '../slack/messages/measured.ts';
+import { formatDuration, formatUtc } from '../wording/text.ts';
 import { formatRunFigure, type JudgedFigure, type PastRunMetrics } from './criteria.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 import { MODE_LABELS } from './sections.ts';

@@ -5,11 +5,11 @@ import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../base/con
 import { hasTrafficDriver, hasZone, isRoutedByHand } from '../base/config/traffic-zone.ts';
 import { shellQuote } from '../base/shell.ts';
 import type { Side } from '../base/side.ts';
+import type { StepId } from '../base/step-rules.ts';
 import { formatCountNouns, getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRules, getDatabaseRunbook, hasDatabase } from '../data/kinds.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
 import { getSwitchRunbook } from '../drivers/switch-bash.ts';
-import type { StepId } from '../base/step-rules.ts';
 import { isWorkerService, listServicesToFence } from '../plan/capacity/capacity-calls.ts';
 import { staysRunningWhenLeft } from '../plan/capacity/without-services.ts';
 import { hasFront } from '../plan/health/closed.ts';

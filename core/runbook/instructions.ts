@@ -6,13 +6,13 @@ import { escapeMarkdown } from '../base/escape-markdown.ts';
 import { mayMove } from '../base/mode.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRunbook, hasDatabase } from '../data/kinds.ts';
-import { getStepTitleForApp } from '../wording/text.ts';
 import { listSteps } from '../flows/registry.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { staysRunningWhenLeft } from '../plan/capacity/without-services.ts';
 import { listGuardedTables } from '../plan/one-writer.ts';
 import type { Plan } from '../plan/plan.ts';
 import { findRotationRules, getTrafficRunbook } from '../traffic/kinds.ts';
+import { getStepTitleForApp } from '../wording/text.ts';
 import { formatNeededPrograms, listAdvice } from './advice.ts';
 import {
   buildRestoreIdleStep,

@@ -1,15 +1,15 @@
 import { isRebuildOnly, isStandbyRebuild } from '../data/rebuild.ts';
-import { isMove } from '../plan/plan.ts';
-import { formatReverseCommand } from '../plan/requests.ts';
+import type { EventData } from '../events/events.ts';
 import { findUnsettledInterruption } from '../operation/folds/interruption.ts';
 import type { StepState } from '../operation/folds/steps.ts';
-import { formatDuration } from '../wording/text.ts';
 import { hasReachedGoal } from '../operation/goal-state.ts';
-import type { EventData } from '../events/events.ts';
 import type { Operation } from '../operation/operation.ts';
-import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } from '../operation/writer-reversal.ts';
-import type { StepDefinition } from './step-definition.ts';
 import { secondsSince } from '../operation/waiting.ts';
+import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } from '../operation/writer-reversal.ts';
+import { isMove } from '../plan/plan.ts';
+import { formatReverseCommand } from '../plan/requests.ts';
+import { formatDuration } from '../wording/text.ts';
+import type { StepDefinition } from './step-definition.ts';
 
 interface HeldStep extends Pick<StepDefinition, 'id' | 'runsWithoutApproval'> {
   readonly state: StepState | undefined;

@@ -1,8 +1,8 @@
-import { areUsersDown, areUsersServed } from '../plan/placement/user-state.ts';
 import type { StepState } from '../operation/folds/steps.ts';
 import type { Operation } from '../operation/operation.ts';
 import { listUserObservations } from '../operation/users.ts';
 import { secondsSince } from '../operation/waiting.ts';
+import { areUsersDown, areUsersServed } from '../plan/placement/user-state.ts';
 
 /** How long users may be down before a waiting step gives up. The steps' own timeouts would add up to much longer. */
 export const MAX_OUTAGE_S = 10 * 60;

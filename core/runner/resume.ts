@@ -1,12 +1,12 @@
-import { KIND_TRAITS } from '../base/kinds.ts';
-import { areUsersDown } from '../plan/placement/user-state.ts';
-import { isMove } from '../plan/plan.ts';
 import { findApprovalLimits } from '../approvals/renewal.ts';
+import { KIND_TRAITS } from '../base/kinds.ts';
 import { isHomeLost } from '../operation/folds/lost-region.ts';
 import type { StepState } from '../operation/folds/steps.ts';
 import type { Operation } from '../operation/operation.ts';
 import { getUserState, listUserObservations } from '../operation/users.ts';
 import { secondsSince } from '../operation/waiting.ts';
+import { areUsersDown } from '../plan/placement/user-state.ts';
+import { isMove } from '../plan/plan.ts';
 
 /** The reconciler checks users every minute, so two checks must have failed. */
 const MIN_OUTAGE_S = 90;

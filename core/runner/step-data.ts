@@ -1,7 +1,7 @@
 import * as v from 'valibot';
+import type { StepId } from '../base/step-rules.ts';
 import type { Operation } from '../operation/operation.ts';
 import type { StepDefinition } from './step-definition.ts';
-import type { StepId } from '../base/step-rules.ts';
 
 /**
  * Returns the data that a finished step recorded. Undefined if the step is not done, recorded nothing, or recorded data

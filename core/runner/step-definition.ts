@@ -2,12 +2,12 @@ import type { GenericSchema } from 'valibot';
 import { DrillStepCheckData } from '../base/check-results.ts';
 import type { OwnStepPoint } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import type { StepRules } from '../base/step-rules.ts';
 import type { SharedResourceKind } from '../config/shared-resources.ts';
 import type { DatabaseTask } from '../data/database-rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { orientAppForRebuild } from '../plan/direction.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
-import type { StepRules } from '../base/step-rules.ts';
 
 /** The source (`from`) or target (`to`) region of a move, whichever direction it has. */
 type PlanSide = 'from' | 'to';

@@ -1,18 +1,18 @@
 import type { Config } from '../base/config/schema.ts';
-import { context, section } from '../wording/block-kit.ts';
-import { formatSlackDateTime, formatSlackTime } from '../wording/text.ts';
 import { formatLockLines } from '../slack/messages/locks.ts';
 import { formatMuteLine } from '../slack/messages/mute.ts';
 import { formatAnswerParts, type QueryResult } from '../slack/query-result.ts';
+import { context, section } from '../wording/block-kit.ts';
+import { formatSlackDateTime, formatSlackTime } from '../wording/text.ts';
 import { type Board, buildBoard, findBoardChange } from './board/board.ts';
 import { formatBoardText, renderBoard } from './board/board-message.ts';
 import { listBoardParts } from './board/board-table.ts';
 import { toBoardEntry } from './board/entry.ts';
-import { formatSelfTestLine } from './self-test/self-test-message.ts';
 import { type ObservedApplication, toStatusBoardFacts } from './board-facts.ts';
 import { renderDetailsButton, renderNextButtons, renderShareButton } from './buttons.ts';
 import type { ApplicationStatus, SelfTestStatus, StatusData } from './data.ts';
 import { hasStatusChanged, needsSecondCard } from './recheck-change.ts';
+import { formatSelfTestLine } from './self-test/self-test-message.ts';
 import { formatRecheckedDetails, formatStatusDetails } from './status-message.ts';
 import { formatRecheckedStatus, formatShortStatus } from './status-short-message.ts';
 

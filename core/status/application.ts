@@ -6,19 +6,12 @@ import type { Observed } from '../base/observed.ts';
 import { isNotFound, unknown } from '../base/observed.ts';
 import { listFindingSubjects } from '../checks/finding-ids.ts';
 import { findDispute } from '../data/dispute.ts';
-import { checkWriterRuns } from '../data/writer-status.ts';
 import { findNewestData, getDatabasesBySide, isStandbyDisposable } from '../data/newest-data.ts';
 import { isRebuildOnly } from '../data/rebuild.ts';
-import { formatJobs } from '../wording/jobs.ts';
-import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../operation/intent.ts';
-import { findMoveJobs } from '../operation/jobs.ts';
+import { checkWriterRuns } from '../data/writer-status.ts';
 import type { PersonLock } from '../events/events.ts';
-import { type Location, locateApplication } from '../operation/location.ts';
-import { findApprovedRound, type Operation } from '../operation/operation.ts';
-import { areUsersPromoted } from '../operation/rotation.ts';
-import { listControllers } from '../operation/reverted-changes.ts';
-import { judgeReadiness, type VerdictRecords } from '../evidence/verdict/verdict.ts';
 import type { Mute } from '../evidence/mute.ts';
+import { judgeReadiness, type VerdictRecords } from '../evidence/verdict/verdict.ts';
 import { withMoveWarning } from '../evidence/watch-findings.ts';
 import { listAllDrillLeftovers } from '../flows/drill-checks.ts';
 import {
@@ -29,6 +22,12 @@ import {
   withoutOldWriter,
   withoutRebuildAdvice,
 } from '../flows/follow-ups.ts';
+import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../operation/intent.ts';
+import { findMoveJobs } from '../operation/jobs.ts';
+import { type Location, locateApplication } from '../operation/location.ts';
+import { findApprovedRound, type Operation } from '../operation/operation.ts';
+import { listControllers } from '../operation/reverted-changes.ts';
+import { areUsersPromoted } from '../operation/rotation.ts';
 import { planPromote } from '../plan/assessment/assess-plan.ts';
 import {
   mayUsersFail,
@@ -53,6 +52,7 @@ import { getAwayFromHomeSince } from '../steps/report/failback-summary.ts';
 import { findLastMove } from '../steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../steps/verify/detached-database.ts';
 import { explainStandingHold } from '../watch/armed/decide.ts';
+import { formatJobs } from '../wording/jobs.ts';
 import type {
   ApplicationState,
   ApplicationStatus,
@@ -76,7 +76,6 @@ import { summarizeMoveDurations } from './move-durations.ts';
 import { isPromoted } from './move-facts.ts';
 import { buildRecordObstacles, failsInStandby, findHomeDatabaseDown, findOutageObstacles } from './obstacles.ts';
 import { formatPhase, isAwaitingDecision } from './operation.ts';
-import { addPagesFailingAtHome } from './smoke-tests.ts';
 import { withPlainText } from './plain-text.ts';
 import { toRotationStatus } from './rotation.ts';
 import {
@@ -85,6 +84,7 @@ import {
   listShortServicesAfterMove,
   listUnobservedSchedules,
 } from './services.ts';
+import { addPagesFailingAtHome } from './smoke-tests.ts';
 import { toSwitchStatuses } from './switches-line.ts';
 import { buildTrafficStatus } from './traffic.ts';
 

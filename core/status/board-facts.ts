@@ -1,9 +1,10 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { escapeEntities, formatList } from '../wording/block-kit.ts';
-import { findGroupApprovalTarget } from '../operation/groups/groups.ts';
 import { PENDING_RECHECK } from '../events/verdict.ts';
+import { findGroupApprovalTarget } from '../operation/groups/groups.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
 import { formatNoAnswerYet } from '../plan/placement/home.ts';
+import { escapeEntities, formatList } from '../wording/block-kit.ts';
+import type { ApplicationStatusInput } from './application.ts';
 import {
   type BoardFacts,
   DISPUTE_TEXT,
@@ -12,7 +13,6 @@ import {
   formatRoutedNowhere,
   formatUnfenced,
 } from './board/facts.ts';
-import type { ApplicationStatusInput } from './application.ts';
 import type { ApplicationStatus } from './data.ts';
 import { formatMissingRecords, formatRouting, formatStayAdvice, isOnlyOldDatabaseDown } from './headline.ts';
 import {

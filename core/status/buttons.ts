@@ -1,7 +1,7 @@
 import { mayRun } from '../base/mode.ts';
-import { type Button, plainText, SLACK_LIMITS } from '../wording/block-kit.ts';
 import type { OfferedMove } from '../plan/assessment/obstacles.ts';
 import { renderTakeOutButton } from '../watch/both-regions.ts';
+import { type Button, plainText, SLACK_LIMITS } from '../wording/block-kit.ts';
 import type { ApplicationStatus } from './data.ts';
 import { getOfferedMove } from './move-facts.ts';
 

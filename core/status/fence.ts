@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { isFormerHome } from '../base/side.ts';
-import { getApprovedApp } from '../plan/terms.ts';
-import type { Operation } from '../operation/operation.ts';
 import type { FollowUp } from '../flows/follow-ups.ts';
+import type { Operation } from '../operation/operation.ts';
 import { hasNothingToFence, lacksServices, staysRunningWhenLeft } from '../plan/capacity/without-services.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
 import { getLatestFenceVerdict, isStopLeftToPeople, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import type { FenceStatus } from './data.ts';

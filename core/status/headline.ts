@@ -1,22 +1,16 @@
 import { withManualAdvice } from '../base/manual-advice.ts';
 import { formatModeLine, mayMove } from '../base/mode.ts';
-import { formatNotWatched } from '../operation/entrances.ts';
-import { escapeEntities, formatBold, formatList, quoteText } from '../wording/block-kit.ts';
-import {
-  capitalize,
-  formatDuration,
-  formatSlackDateTime,
-  formatSlackTime,
-  getElapsed_s,
-} from '../wording/text.ts';
-import { formatVerdict } from '../evidence/verdict/format.ts';
 import { PENDING_RECHECK } from '../events/verdict.ts';
+import { formatVerdict } from '../evidence/verdict/format.ts';
+import { formatNotWatched } from '../operation/entrances.ts';
 import { pickByMove } from '../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
 import { formatNoAnswerYet } from '../plan/placement/home.ts';
 import { ROLLBACK_ADVICE } from '../plan/placement/rollback-advice.ts';
 import { formatWriteNote, isOutage } from '../plan/placement/users.ts';
 import { pickAvailabilityWording } from '../plan/untried-writes.ts';
+import { escapeEntities, formatBold, formatList, quoteText } from '../wording/block-kit.ts';
+import { capitalize, formatDuration, formatSlackDateTime, formatSlackTime, getElapsed_s } from '../wording/text.ts';
 import { formatMovedByHand, formatRoutedNowhere } from './board/facts.ts';
 import {
   getNamedObstacle,
@@ -30,8 +24,8 @@ import {
   mayRollbackHelp,
   type StatusFacts,
 } from './move-facts.ts';
-import { describePageFailure } from './smoke-tests.ts';
 import { formatRotationAdvice } from './rotation.ts';
+import { describePageFailure } from './smoke-tests.ts';
 
 const HALF_DAY_S = 12 * 3_600;
 

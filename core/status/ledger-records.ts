@@ -2,14 +2,14 @@ import { toLocalTime } from '../base/calendar.ts';
 import type { Config } from '../base/config/schema.ts';
 import { isArmingFinding } from '../checks/finding-ids.ts';
 import type { LedgerEvent } from '../events/events.ts';
-import type { Operation } from '../operation/operation.ts';
 import { listStandbyFindings } from '../events/readiness.ts';
 import { isReadinessOutdated, type VerdictRecords } from '../evidence/verdict/verdict.ts';
-import { filterOpenFindings, foldFindings } from '../report/findings/fold.ts';
+import type { Operation } from '../operation/operation.ts';
 import { findScheduledRehearsal, getNextRehearsal, type PassedDrill } from '../reminders/due.ts';
 import { foldReminders } from '../reminders/fold.ts';
 import { findLastPassedDrill, findLaterPipelineDrill } from '../reminders/open-issues.ts';
 import { getRehearsalInterval } from '../reminders/round.ts';
+import { filterOpenFindings, foldFindings } from '../report/findings/fold.ts';
 import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 
 /**

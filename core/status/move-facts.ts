@@ -1,13 +1,7 @@
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 import { shouldOfferDrill } from '../events/verdict.ts';
 import { canRebuildStandby } from '../flows/follow-ups.ts';
-import {
-  chooseNextMove,
-  isAtHome,
-  type MoveFacts,
-  type NextMove,
-  pickByMove,
-} from '../plan/assessment/next-move.ts';
+import { chooseNextMove, isAtHome, type MoveFacts, type NextMove, pickByMove } from '../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
 import { doesOnlyApplicationFail } from '../plan/placement/rollback-advice.ts';
 import { isOutage } from '../plan/placement/users.ts';

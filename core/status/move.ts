@@ -1,8 +1,8 @@
 import type { Refusal } from '../base/refusals.ts';
 import { getLargestLoss_s } from '../data/stores.ts';
+import { isMove, type Plan, type PlanFacts } from '../plan/plan.ts';
 import { getLossIfStillDown_s } from '../wording/loss.ts';
 import { formatMethodTitle } from '../wording/text.ts';
-import { isMove, type Plan, type PlanFacts } from '../plan/plan.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';
 
 export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {

@@ -1,8 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { capitalize } from '../wording/text.ts';
+import type { VerdictRecords } from '../evidence/verdict/verdict.ts';
 import type { Location } from '../operation/location.ts';
 import type { Operation } from '../operation/operation.ts';
-import type { VerdictRecords } from '../evidence/verdict/verdict.ts';
 import { findRegionDatabaseFailure } from '../plan/assessment/assess-move.ts';
 import { findObstacle } from '../plan/assessment/obstacles.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
@@ -12,6 +11,7 @@ import { toPlacement } from '../plan/placement/to-placement.ts';
 import type { Topology } from '../plan/placement/topology.ts';
 import { toPlacementFacts } from '../watch/move-facts.ts';
 import { findRecordObstacles, type RecordObstacles } from '../watch/record-obstacles.ts';
+import { capitalize } from '../wording/text.ts';
 import type { ApplicationStatus } from './data.ts';
 
 export function buildRecordObstacles(

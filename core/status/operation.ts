@@ -2,15 +2,15 @@ import { assertNever } from '../base/refusals.ts';
 import { formatCount } from '../base/units.ts';
 import { findOpenVetoWindow } from '../operation/armed.ts';
 import type { StepState } from '../operation/folds/steps.ts';
-import { formatSeparation } from '../wording/partners.ts';
-import { formatDuration, getElapsed_s, getStepTitle } from '../wording/text.ts';
 import { findPartnerWait, findSeparation } from '../operation/groups/partner-wait.ts';
 import type { Operation } from '../operation/operation.ts';
-import { getPauseOutlook } from '../runner/resume.ts';
 import { findPendingAbort } from '../operation/stall.ts';
 import { findStoppedCall } from '../operation/stopped-call.ts';
+import { getPauseOutlook } from '../runner/resume.ts';
 import type { Phase } from '../slack/messages/state.ts';
 import { formatStoppedCall } from '../slack/messages/stopped-call.ts';
+import { formatSeparation } from '../wording/partners.ts';
+import { formatDuration, getElapsed_s, getStepTitle } from '../wording/text.ts';
 
 export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'asking' || phase === 'paused';
 

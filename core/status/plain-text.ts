@@ -1,6 +1,6 @@
 import { withManualAdvice } from '../base/manual-advice.ts';
-import { formatLeftToDo, sortFollowUps } from '../slack/messages/left-to-do.ts';
 import { stripMrkdwn } from '../report/strip-mrkdwn.ts';
+import { formatLeftToDo, sortFollowUps } from '../slack/messages/left-to-do.ts';
 import type { ApplicationStatus } from './data.ts';
 import { formatSituation, formatUsersLine } from './headline.ts';
 import { isAwayFromHome, type StatusFacts } from './move-facts.ts';

@@ -5,11 +5,11 @@ import { withManualAdvice } from '../base/manual-advice.ts';
 import type { Mode } from '../base/mode.ts';
 import type { Refusal } from '../base/refusals.ts';
 import type { Result } from '../base/result.ts';
-import { stripBold } from '../wording/block-kit.ts';
 import type { PlanChoice } from '../events/events.ts';
 import { describeSteps } from '../flows/describe.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listRollbackAdvice } from '../slack/messages/partial-outage.ts';
+import { stripBold } from '../wording/block-kit.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
 

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { listPlanDoubts } from '../evidence/verdict/plan-doubts.ts';
 import { PENDING_RECHECK } from '../events/verdict.ts';
+import { listPlanDoubts } from '../evidence/verdict/plan-doubts.ts';
 import { planPromote } from '../plan/assessment/assess-plan.ts';
 import { NO_FINDINGS } from '../plan/assessment/watch-findings.ts';
 import { isStandbyCutShort } from '../plan/health/standby-recheck.ts';

@@ -1,6 +1,6 @@
-import { getElapsed_s } from '../wording/text.ts';
-import type { Operation } from '../operation/operation.ts';
 import { SELF_TEST_OVERDUE_HOURS } from '../evidence/verdict/verdict.ts';
+import type { Operation } from '../operation/operation.ts';
+import { getElapsed_s } from '../wording/text.ts';
 import type { SelfTestStatus } from './data.ts';
 
 export const buildUnknownSelfTestStatus = (why: string): SelfTestStatus => ({

@@ -1,10 +1,10 @@
 import { formatDay } from '../base/calendar.ts';
 import { mayDrill } from '../base/mode.ts';
-import { quoteText } from '../wording/block-kit.ts';
-import { formatSlackDateTime } from '../wording/text.ts';
 import type { Verdict } from '../events/verdict.ts';
 import { pickAvailabilityWording } from '../plan/untried-writes.ts';
 import { formatDueIn } from '../reminders/due.ts';
+import { quoteText } from '../wording/block-kit.ts';
+import { formatSlackDateTime } from '../wording/text.ts';
 import type { ApplicationStatus, DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 import { formatLastDrill } from './drill-dates.ts';
 

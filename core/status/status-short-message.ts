@@ -3,6 +3,12 @@ import type { Config } from '../base/config/schema.ts';
 import { withManualAdvice } from '../base/manual-advice.ts';
 import { mayDrill, mayMove } from '../base/mode.ts';
 import { hasUnconfirmedStore } from '../data/stores.ts';
+import { BACK_BY_HAND_TEXT } from '../evidence/verdict/back-by-hand.ts';
+import { formatUncheckedStandby } from '../evidence/verdict/format.ts';
+import { pickByMove } from '../plan/assessment/next-move.ts';
+import { formatLeftToDo, sortFollowUps } from '../slack/messages/left-to-do.ts';
+import { formatMuteLine, MUTE_LIMIT_TEXT } from '../slack/messages/mute.ts';
+import { formatPersonName } from '../slack/messages/state.ts';
 import {
   escapeEntities,
   formatList,
@@ -14,13 +20,6 @@ import {
 import { formatStillDownNote } from '../wording/loss.ts';
 import { formatStoreName } from '../wording/stores.ts';
 import { capitalize, formatDuration, formatExpectedDowntime } from '../wording/text.ts';
-import { BACK_BY_HAND_TEXT } from '../evidence/verdict/back-by-hand.ts';
-import { formatUncheckedStandby } from '../evidence/verdict/format.ts';
-import { pickByMove } from '../plan/assessment/next-move.ts';
-import { formatLeftToDo, sortFollowUps } from '../slack/messages/left-to-do.ts';
-import { formatMuteLine, MUTE_LIMIT_TEXT } from '../slack/messages/mute.ts';
-import { formatPersonName } from '../slack/messages/state.ts';
-import { SELF_TEST_DOCS_SECTION } from './self-test/self-test-message.ts';
 import type { ApplicationStatus, DrillsStatus, SelfTestStatus } from './data.ts';
 import { formatLastDrill } from './drill-dates.ts';
 import {
@@ -32,6 +31,7 @@ import {
 } from './headline.ts';
 import { isRefusalAdviceDue } from './health.ts';
 import { getNextMove, isAwayFromHome, isDrillDue, isPromoteDueDuringOperation } from './move-facts.ts';
+import { SELF_TEST_DOCS_SECTION } from './self-test/self-test-message.ts';
 
 /**
  * Returns `/dr status` of one application: whether users are served, what people must do or avoid, the cost of a move,

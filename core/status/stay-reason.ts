@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { listPlanDoubts } from '../evidence/verdict/plan-doubts.ts';
 import { isPlacementCurrent, type RecordedPlacement } from '../evidence/placement-history.ts';
+import { listPlanDoubts } from '../evidence/verdict/plan-doubts.ts';
 import { assessMove } from '../plan/assessment/assess-move.ts';
 import { CUT_SHORT_CODE, doChecksPass } from '../plan/health/checks.ts';
 import { WRITER_FAILS_CODE } from '../plan/health/count-checks.ts';

@@ -1,6 +1,6 @@
 import { formatLeadsTo } from '../drivers/switch-state.ts';
-import { quoteText } from '../wording/block-kit.ts';
 import type { Placement } from '../plan/placement/placement.ts';
+import { quoteText } from '../wording/block-kit.ts';
 import type { ApplicationStatus, SwitchStatus } from './data.ts';
 
 export const toSwitchStatuses = (switches: NonNullable<Placement['switches']>): readonly SwitchStatus[] =>

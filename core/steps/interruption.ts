@@ -1,6 +1,10 @@
 import { getMoveRules } from '../data/kinds.ts';
 import { isAdjustmentDue } from '../operation/adjustment-due.ts';
-import { findUnsettledInterruption, type Interruption, needsInterruptionCheck } from '../operation/folds/interruption.ts';
+import {
+  findUnsettledInterruption,
+  type Interruption,
+  needsInterruptionCheck,
+} from '../operation/folds/interruption.ts';
 import type { Operation } from '../operation/operation.ts';
 import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
 

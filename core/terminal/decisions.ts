@@ -1,10 +1,8 @@
-import type { Config } from '../base/config/schema.ts';
-import { formatCount } from '../base/units.ts';
 import { canOfferAbort } from '../approvals/open-choices.ts';
 import { getDeclineEffect } from '../approvals/rounds.ts';
+import type { Config } from '../base/config/schema.ts';
+import { formatCount } from '../base/units.ts';
 import { findNoSkipReason, getRetryLabel, type StepState } from '../operation/folds/steps.ts';
-import { quoteFix } from '../wording/block-kit.ts';
-import { formatSlackTime, quoteStepTitle, withFullStop } from '../wording/text.ts';
 import type { Operation } from '../operation/operation.ts';
 import { formatArmedMoveAnnouncement } from '../slack/messages/armed.ts';
 import { formatForcedMoveLines, formatWayBackLines, formatWorkByHandLines } from '../slack/messages/choices.ts';
@@ -18,6 +16,8 @@ import { describeStoppedStep } from '../slack/messages/stopped-call.ts';
 import { formatCodeBlock } from '../slack/messages/thread-events.ts';
 import { STEP_WAY_OUT } from '../slack/messages/way-out.ts';
 import { getPauseReason } from '../steps/diagnosis/relapse.ts';
+import { quoteFix } from '../wording/block-kit.ts';
+import { formatSlackTime, quoteStepTitle, withFullStop } from '../wording/text.ts';
 import type { ScreenDecision, Verdict } from './screen.ts';
 import { rewordForTerminal, rewordPlanLine } from './wording.ts';
 

@@ -1,7 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { hasDatabase } from '../data/kinds.ts';
-import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import type { PersonLock } from '../events/events.ts';
 import type { Mute } from '../evidence/mute.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
@@ -30,6 +29,7 @@ import {
   type UsersObserved,
   withWriteWarning,
 } from '../plan/placement/users.ts';
+import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import type { Alert } from './alerts.ts';
 import type { FailingRegion } from './both-regions.ts';
 import { findFailingRegion } from './both-regions.ts';

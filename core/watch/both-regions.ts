@@ -1,14 +1,14 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { formatCount } from '../base/units.ts';
 import { getComputeRules } from '../compute/kinds.ts';
-import type { Button } from '../wording/block-kit.ts';
-import { plainText } from '../wording/block-kit.ts';
 import { isWorkerService } from '../plan/capacity/capacity-calls.ts';
 import { areChecksMixed, getChecks } from '../plan/health/checks.ts';
 import type { Placement } from '../plan/placement/placement.ts';
 import { canWriteIfRoutedTo, getRegionPlacement } from '../plan/placement/placement.ts';
 import { listRegionProbes } from '../plan/placement/users.ts';
 import { getAvailabilityWording } from '../plan/untried-writes.ts';
+import type { Button } from '../wording/block-kit.ts';
+import { plainText } from '../wording/block-kit.ts';
 
 /** One of two serving regions fails, and the other could take its users. */
 export interface FailingRegion {

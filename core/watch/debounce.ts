@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { getElapsed_s } from '../wording/text.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
 import type { Placement } from '../plan/placement/placement.ts';
 import { summarizeUsers } from '../plan/placement/users.ts';
+import { getElapsed_s } from '../wording/text.ts';
 import { AVAILABILITIES, type Availability, evaluateAvailability, getSeverity } from './availability.ts';
 
 /** The most checks in one run, and how many of them must report a worse state. */

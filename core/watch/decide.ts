@@ -1,5 +1,4 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { getElapsed_s } from '../wording/text.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
 import { findOldWriterUse } from '../plan/placement/old-writer.ts';
@@ -7,6 +6,7 @@ import { hasUnverifiedEndpoint, type Placement } from '../plan/placement/placeme
 import { summarizeUsers } from '../plan/placement/users.ts';
 import { diagnoseUsers } from '../steps/diagnosis/doubts.ts';
 import { listAvailabilityChanges } from '../steps/report/detected-outage.ts';
+import { getElapsed_s } from '../wording/text.ts';
 import { type Availability, buildAvailabilityChange, evaluateAvailability } from './availability.ts';
 import { debounceAvailability, evaluateSamples, MAX_WATCH_SAMPLES, WATCH_SAMPLE_INTERVAL_S } from './debounce.ts';
 import { type FailedChecks, findFailedChecks } from './failed-checks.ts';

@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
-import { formatBold, formatList, quoteText } from '../wording/block-kit.ts';
-import { formatSlackTime } from '../wording/text.ts';
 import { listLoadBalancedServices } from '../plan/capacity/idle-services.ts';
 import { type EntranceHealth, listFailingEntrances } from '../plan/health/entrance-health.ts';
 import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../plan/placement/placement.ts';
+import { formatBold, formatList, quoteText } from '../wording/block-kit.ts';
+import { formatSlackTime } from '../wording/text.ts';
 
 /** A change of an entrance's health that the channel, or the pager, does not know yet. */
 export interface EntranceNews {

@@ -1,7 +1,7 @@
 import { listFurtherEntrances } from '../base/config/entrances.ts';
 import type { Config } from '../base/config/schema.ts';
-import { formatList } from '../wording/block-kit.ts';
 import type { EntranceHealth } from '../plan/health/entrance-health.ts';
+import { formatList } from '../wording/block-kit.ts';
 import type { EntranceNews } from './entrance-news.ts';
 
 /** A further entrance that has paged, and has not recovered since. Those that fail together share the incident. */

@@ -1,4 +1,3 @@
-import { getElapsed_s } from '../wording/text.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
 import { areUsersServedPastBothDoors } from '../plan/health/count-checks.ts';
 import { doesRegionPass } from '../plan/health/missed-probe.ts';
@@ -8,6 +7,7 @@ import {
   listPossibleUserRegions,
   type Placement,
 } from '../plan/placement/placement.ts';
+import { getElapsed_s } from '../wording/text.ts';
 
 /**
  * Returns whether home is lost, takes no writes, or has lost its users to the standby. DNS alone does not show that,

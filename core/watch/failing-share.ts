@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import type { Placement } from '../plan/placement/placement.ts';
 import { summarizeUsers, withWriteWarning } from '../plan/placement/users.ts';
+import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import { collectWatchEvidence, evaluateAvailability } from './availability.ts';
 import type { FailedChecks } from './failed-checks.ts';
 import { type AvailabilityChange, areUsersAffected } from './notifications.ts';

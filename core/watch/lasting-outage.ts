@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { Placement } from '../plan/placement/placement.ts';
 import { summarizeUsers } from '../plan/placement/users.ts';
 import { listAvailabilityChanges } from '../steps/report/detected-outage.ts';
+import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import { collectWatchEvidence, evaluateAvailability } from './availability.ts';
 import { findFailedChecks } from './failed-checks.ts';
 import { type AvailabilityChange, areUsersAffected } from './notifications.ts';

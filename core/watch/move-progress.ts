@@ -1,9 +1,7 @@
 import type { Config } from '../base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
-import { findOpenVetoWindow, isArmedRequest } from '../operation/armed.ts';
-import { formatSeparation } from '../wording/partners.ts';
-import { formatSlackTime, getElapsed_s } from '../wording/text.ts';
 import { isWaveRequest } from '../events/group-request.ts';
+import { findOpenVetoWindow, isArmedRequest } from '../operation/armed.ts';
 import { isAwaitingWave, isGroupRound } from '../operation/groups/groups.ts';
 import { findPartnerWait, findSeparation } from '../operation/groups/partner-wait.ts';
 import { hasOpenedKeptDatabase } from '../operation/intent.ts';
@@ -12,6 +10,8 @@ import { hasSetRotation } from '../operation/rotation.ts';
 import { isMove } from '../plan/plan.ts';
 import { formatPersonName, getPhase } from '../slack/messages/state.ts';
 import { hasEndedForReturnedHome } from '../steps/preflight/silence.ts';
+import { formatSeparation } from '../wording/partners.ts';
+import { formatSlackTime, getElapsed_s } from '../wording/text.ts';
 
 /**
  * The progress of an operation, as shown in the alert that led to it. It is coarse, because each change edits the Slack

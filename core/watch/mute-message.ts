@@ -1,10 +1,10 @@
 import type { ApplicationConfig, Config } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
-import { formatSlackTime } from '../wording/text.ts';
 import type { Mute } from '../evidence/mute.ts';
 import { formatShortReason } from '../slack/messages/locks.ts';
 import { formatPersonName } from '../slack/messages/state.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import { formatSlackTime } from '../wording/text.ts';
 
 export const formatMutedPost = (config: Config, name: string, { by, reason, until }: Mute): string =>
   `*${formatPersonName(config, by)} muted ${name} until ${formatSlackTime(until)}:* ${formatShortReason(reason, 1_000)} Its outages page no one, unless a region is lost. To end the mute: \`/dr mute ${name} off\`.`;

@@ -1,6 +1,6 @@
+import type { PersonLock } from '../events/events.ts';
 import { MUSTER_IDENTITY } from '../operation/armed.ts';
 import { findIntentHolder, isSuccessfulMove } from '../operation/intent.ts';
-import type { PersonLock } from '../events/events.ts';
 import { findApprovedRound, type Operation } from '../operation/operation.ts';
 import { formatLockCommands, PAGE_REPEAT_MINUTES } from '../operation/page-repeat.ts';
 import { getRunModeRules } from '../plan/live-drill.ts';

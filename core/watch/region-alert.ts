@@ -3,7 +3,8 @@ import { groupBy } from '../base/group-by.ts';
 import { mayMove } from '../base/mode.ts';
 import { listApprovers } from '../base/people.ts';
 import { countMovableMembers } from '../config/groups.ts';
-import { withClaims } from '../wording/claims.ts';
+import { getAvailabilityWording } from '../plan/untried-writes.ts';
+import { withPageFailure } from '../slack/messages/page-failure.ts';
 import {
   actions,
   type Block,
@@ -16,11 +17,10 @@ import {
   truncateMrkdwn,
   unfoldedSection,
 } from '../wording/block-kit.ts';
+import { withClaims } from '../wording/claims.ts';
 import { formatMessageUrl } from '../wording/link.ts';
 import { toMessage } from '../wording/message.ts';
 import { formatSlackTime } from '../wording/text.ts';
-import { getAvailabilityWording } from '../plan/untried-writes.ts';
-import { withPageFailure } from '../slack/messages/page-failure.ts';
 import { getAlertAdvice, listAdviceLines } from './advice.ts';
 import { type AlertMember, type AlertRef, getFailingRegion } from './alert-members.ts';
 import { isAboutRights } from './move-facts.ts';

@@ -3,7 +3,6 @@ import { findTool, formatStopAdvice } from '../base/controllers.ts';
 import { hasTrafficPropagated } from '../operation/fence/lift.ts';
 import { hasReachedGoal } from '../operation/goal-state.ts';
 import type { Operation } from '../operation/operation.ts';
-import { getStepData } from '../runner/step-data.ts';
 import { listControllers } from '../operation/reverted-changes.ts';
 import { findServiceStartStep } from '../plan/capacity/capacity-calls.ts';
 import { listLoadBalancedServices } from '../plan/capacity/idle-services.ts';
@@ -16,6 +15,7 @@ import {
   type Placement,
 } from '../plan/placement/placement.ts';
 import { getPossibleUserAccess } from '../plan/placement/user-access.ts';
+import { getStepData } from '../runner/step-data.ts';
 import { verify } from '../steps/verify/definition.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 

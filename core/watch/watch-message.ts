@@ -3,7 +3,10 @@ import type { ApplicationConfig, Config } from '../base/config/schema.ts';
 import { formatModeLine, type HasMode, mayMove } from '../base/mode.ts';
 import { listApprovers } from '../base/people.ts';
 import { countMovableMembers, findLargestGroup } from '../config/groups.ts';
-import { type MessageClaims, toUserClaims, withClaims } from '../wording/claims.ts';
+import { formatWriteNote } from '../plan/placement/users.ts';
+import { getAvailabilityWording } from '../plan/untried-writes.ts';
+import { formatMention } from '../reminders/reminder-message.ts';
+import { formatOnCallMention } from '../slack/messages/state.ts';
 import {
   actions,
   type Button,
@@ -15,13 +18,10 @@ import {
   stripBold,
   unfoldedSection,
 } from '../wording/block-kit.ts';
+import { type MessageClaims, toUserClaims, withClaims } from '../wording/claims.ts';
 import { formatMessageUrl } from '../wording/link.ts';
 import { toMessage } from '../wording/message.ts';
 import { formatSlackTime, formatUtcTime } from '../wording/text.ts';
-import { formatWriteNote } from '../plan/placement/users.ts';
-import { getAvailabilityWording } from '../plan/untried-writes.ts';
-import { formatOnCallMention } from '../slack/messages/state.ts';
-import { formatMention } from '../reminders/reminder-message.ts';
 import {
   formatObstacle,
   formatPurpose,

@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
 import { summarizeUsers, withWriteWarning } from '../plan/placement/users.ts';
 import { listAvailabilityChanges } from '../steps/report/detected-outage.ts';
+import { formatDuration, getElapsed_s } from '../wording/text.ts';
 import { buildAvailabilityChange, collectWatchEvidence, evaluateAvailability } from './availability.ts';
 import { MAX_WATCH_SAMPLES } from './debounce.ts';
 import { type AvailabilityChange, hasOnlyWriteWarning } from './notifications.ts';

@@ -1,6 +1,6 @@
+import type { Outage } from '../events/report.ts';
 import type { UsersObserved } from '../plan/placement/users.ts';
 import type { Block } from './block-kit.ts';
-import type { Outage } from '../events/report.ts';
 
 /**
  * A machine-readable copy of what a message states. Automated checks compare it with the real state without parsing

@@ -1,6 +1,6 @@
-import { mayLagIncludeOutage } from '../plan/loss-estimate.ts';
-import type { Operation } from '../operation/operation.ts';
 import { type ExcessLoss, getTotalOutage_s, type Outage, type Report } from '../events/report.ts';
+import type { Operation } from '../operation/operation.ts';
+import { mayLagIncludeOutage } from '../plan/loss-estimate.ts';
 import { formatDuration, formatDurationRange } from './text.ts';
 
 // All messages and reports format downtime and data loss with these functions. Upper bounds are rounded up, lower

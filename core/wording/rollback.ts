@@ -1,9 +1,9 @@
-import { getApprovedApp } from '../plan/terms.ts';
-import { withKeepRules } from '../operation/kept-capacity.ts';
-import type { OperationOutcome } from '../events/events.ts';
-import type { Operation } from '../operation/operation.ts';
 import { getStepRules } from '../base/step-rules.ts';
+import type { OperationOutcome } from '../events/events.ts';
+import { withKeepRules } from '../operation/kept-capacity.ts';
+import type { Operation } from '../operation/operation.ts';
 import { planRollback } from '../operation/undo.ts';
+import { getApprovedApp } from '../plan/terms.ts';
 
 /** Returns what Muster rolls back if the operation ends before its point of no return, or undefined if there is nothing. */
 export function formatRollbackPromise(operation: Operation, outcome: OperationOutcome): string | undefined {

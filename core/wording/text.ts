@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { mayDeleteDatabase } from '../base/mode.ts';
 import { closeCutBrackets, replaceArnsWithNames, shortenToClause, simplifyAccessDenied } from '../base/shorten.ts';
+import { getStepRules, type StepId } from '../base/step-rules.ts';
 import { formatCount, formatDuration } from '../base/units.ts';
 import { formatCountNouns } from '../compute/kinds.ts';
 import type { DatabaseMethod } from '../data/database-plan.ts';
@@ -11,7 +12,6 @@ import { getRunMode, getRunModeRules } from '../plan/live-drill.ts';
 import { findOwnStep } from '../plan/own-steps.ts';
 import { getSubjectRegion, isMove, isMoveFromHome, type MovePlan, type Plan, type PlanFacts } from '../plan/plan.ts';
 import type { HasTerms } from '../plan/terms.ts';
-import { getStepRules, type StepId } from '../base/step-rules.ts';
 import { quotePerson, quoteText } from './block-kit.ts';
 
 export { formatDuration };

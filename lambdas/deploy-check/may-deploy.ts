@@ -1,8 +1,6 @@
 import { formatNamesById } from '../../core/base/people.ts';
 import { refuse } from '../../core/base/refusals.ts';
 import { hasDatabase } from '../../core/data/kinds.ts';
-import { escapeEntities, quoteText } from '../../core/wording/block-kit.ts';
-import { findFenceHolder, findIntentHolder } from '../../core/operation/intent.ts';
 import { findHomeDatabaseRisk } from '../../core/deploy-check/home-database.ts';
 import {
   buildHomeDatabaseBlocker,
@@ -10,10 +8,12 @@ import {
   type DeployState,
   listDeployBlockers,
 } from '../../core/deploy-check/may-deploy.ts';
+import { findFenceHolder, findIntentHolder } from '../../core/operation/intent.ts';
 import { sanitizeWord } from '../../core/slack/command-arguments.ts';
 import type { YesOrNoData } from '../../core/slack/query-result.ts';
-import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
+import { escapeEntities, quoteText } from '../../core/wording/block-kit.ts';
 import { loadActiveLocks } from '../flows/person-locks.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { createFleetLimits, type ObservationLimits, RECHECK_LIMITS } from '../plan/limits.ts';
 import { observeTopology } from '../plan/observe.ts';
 import type { CommandHandler } from '../slack/commands/handler.ts';

@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { servesBoth } from '../../core/base/config/serves.ts';
-import type { Operation } from '../../core/operation/operation.ts';
-import { hasSetRotation } from '../../core/operation/rotation.ts';
 import { type DeployDecision, decideDeploy } from '../../core/deploy-check/deploys.ts';
 import { findDroppedOperation } from '../../core/deploy-check/dropped.ts';
 import { type AbandonedOperation, listAbandonedOperations } from '../../core/deploy-check/lowered.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { hasSetRotation } from '../../core/operation/rotation.ts';
 import { listRunningOperations } from '../aws/executions.ts';
 import { toCallFailure } from '../base/errors.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';

@@ -1,11 +1,10 @@
 import { findKindTraits } from '../../core/base/kinds.ts';
+import type { Readiness } from '../../core/events/readiness.ts';
+import type { DrillResults } from '../../core/events/standby-evidence.ts';
 import { addToDrillResults, NO_DRILL_RESULTS } from '../../core/evidence/drill-results.ts';
 import { RECENT_OPERATION_COUNT } from '../../core/ledger/operation-index.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { Readiness } from '../../core/events/readiness.ts';
-import type { DrillResults } from '../../core/events/standby-evidence.ts';
 import { type Ledger, tryLoadOperations } from '../ledger/ledger.ts';
-import { getLatestReadiness, readReadinessHistory } from './readiness-history.ts';
 import {
   LOCK_ENTRIES_PER_READ,
   type LockEntry,
@@ -13,6 +12,7 @@ import {
   readLockEntries,
   readOperationIndex,
 } from '../ledger/recent-operations.ts';
+import { getLatestReadiness, readReadinessHistory } from './readiness-history.ts';
 
 /** Returns the last result of the hourly checks, with the drills that have ended since. Usually it loads no operation. */
 export async function readReadinessWithDrills(ledger: Ledger, name: string): Promise<Readiness> {

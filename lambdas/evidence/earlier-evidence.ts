@@ -4,9 +4,9 @@ import {
   listReplayingWorkers,
   listUnlistedQueues,
 } from '../../core/checks/finding-ids.ts';
-import { listUnmovableFindings } from '../../core/evidence/unmovable.ts';
 import { isPlacementCurrent } from '../../core/evidence/placement-history.ts';
 import { hasWriteUrlWarning } from '../../core/evidence/test-write.ts';
+import { listUnmovableFindings } from '../../core/evidence/unmovable.ts';
 import type { EarlierEvidence } from '../../core/plan/assessment/assessment.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Ledger } from '../ledger/ledger.ts';

@@ -3,8 +3,8 @@ import { listEarlierMembers } from '../../core/config/groups.ts';
 import { type EarlierMember, formatWaveWarning, hasYetToComeHome } from '../../core/evidence/earlier-waves.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import { readCurrentPlacement } from './placement-history.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
+import { readCurrentPlacement } from './placement-history.ts';
 
 const READ_TIMEOUT_MS = 2_000;
 

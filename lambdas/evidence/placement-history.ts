@@ -22,8 +22,8 @@ import type { Topology } from '../../core/plan/placement/topology.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { tryCall } from '../base/errors.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
-import type { EndpointHistorySource } from '../plan/endpoint-history.ts';
 import { createLedger, type Ledger } from '../ledger/ledger.ts';
+import type { EndpointHistorySource } from '../plan/endpoint-history.ts';
 
 /** Returns the newest records of the watch, oldest first. */
 export const readPlacements = async (

@@ -1,11 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
+import { decideRoutineWrite, isRoutineWriteDue, listRoutineWriteTargets } from '../../core/evidence/routine-write.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import {
-  decideRoutineWrite,
-  isRoutineWriteDue,
-  listRoutineWriteTargets,
-} from '../../core/evidence/routine-write.ts';
 import { CONCLUSIVE_WAIT_MS } from '../../core/plan/health/checks.ts';
 import type { Placement, TestWrite } from '../../core/plan/placement/placement.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';

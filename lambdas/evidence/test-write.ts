@@ -1,7 +1,6 @@
 import { doesStatusPass, isServerErrorStatus } from '../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import {
   countConclusiveWriteFailures,
   hasWriteUrlWarning,
@@ -11,16 +10,17 @@ import {
   mayUnrepairedWriterServe,
   mayWriterStatusBeStale,
 } from '../../core/evidence/test-write.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { CONCLUSIVE_WAIT_MS } from '../../core/plan/health/checks.ts';
 import type { Placement, TestWrite } from '../../core/plan/placement/placement.ts';
 import { toPlacement } from '../../core/plan/placement/to-placement.ts';
 import { sendWriteRequest } from '../aws/write-request.ts';
 import { formatNoAnswer, tryCall } from '../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
-import type { ObserveTopology } from '../plan/observe.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import { getLatestReadiness, readReadinessHistory } from './readiness-history.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
+import type { ObserveTopology } from '../plan/observe.ts';
+import { getLatestReadiness, readReadinessHistory } from './readiness-history.ts';
 
 /** The application's operations, newest first, or the ledger from which to read them once a write is due. */
 type OperationSource =

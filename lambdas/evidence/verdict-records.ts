@@ -4,10 +4,10 @@ import { toEvents } from '../../core/events/events.ts';
 import type { VerdictRecords } from '../../core/evidence/verdict/verdict.ts';
 import { findWatchFailure, getOutcomeStreamName } from '../../core/evidence/watch-outcome.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
-import { readReadinessWithDrills } from './drill-results.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import { readLastReadinessRunTime } from './readiness-history.ts';
 import { loadRecentOperations, type RecentOperations } from '../ledger/recent-operations.ts';
+import { readReadinessWithDrills } from './drill-results.ts';
+import { readLastReadinessRunTime } from './readiness-history.ts';
 import { readWatchFindings } from './watch-findings.ts';
 
 export type ReadVerdictRecords = (application: string, app: ApplicationConfig) => Promise<VerdictRecords>;

@@ -6,8 +6,8 @@ import { foldWatchFindings, hasReplicas, REPLICATION_HISTORY_LENGTH } from '../.
 import { findPartedRegion } from '../../core/plan/placement/old-writer.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import { readPlacements } from './placement-history.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
+import { readPlacements } from './placement-history.ts';
 
 /** Enough events to reach the newest change of availability. Only its Slack posts follow it while an alert is open. */
 const ALERT_EVENT_COUNT = 10;

@@ -4,7 +4,6 @@ import type { Refusal } from '../../core/base/refusals.ts';
 import { ok, type Result } from '../../core/base/result.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
 import { getMoveRules } from '../../core/data/kinds.ts';
-import { hashTerms, type Terms } from '../../core/plan/terms.ts';
 import type { PlanChoice } from '../../core/events/events.ts';
 import type { WatchedTopology } from '../../core/plan/assessment/watch-findings.ts';
 import { withStoppedWorkers } from '../../core/plan/capacity/stopped-workers.ts';
@@ -13,6 +12,7 @@ import { markAsLiveDrill } from '../../core/plan/live-drill.ts';
 import { hashPlan, type PlanResult } from '../../core/plan/plan.ts';
 import { withReadinessWarnings } from '../../core/plan/readiness-warnings.ts';
 import { withRequestRefusals } from '../../core/plan/request-refusals.ts';
+import { hashTerms, type Terms } from '../../core/plan/terms.ts';
 import { hashText } from '../base/digest.ts';
 import { getPlanner } from '../plan/planners.ts';
 

@@ -25,11 +25,11 @@ import { isDatabaseEndpointVerified } from '../../core/steps/verify/detached-dat
 import { toObserved, tryCall } from '../base/errors.ts';
 import { readBucketCopyFaults } from '../evidence/bucket-copy-faults.ts';
 import { readEarlierEvidence } from '../evidence/earlier-evidence.ts';
-import type { Ledger } from '../ledger/ledger.ts';
 import { readOutageStart } from '../evidence/outage-start.ts';
 import { readLastReadinessRun } from '../evidence/readiness-history.ts';
-import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { readWatchFindings } from '../evidence/watch-findings.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { withCurrentJobEvidence } from '../plan/job-evidence.ts';
 import { PLAN_LIMITS } from '../plan/limits.ts';
 import { observeFlag } from '../plan/observe-flag.ts';

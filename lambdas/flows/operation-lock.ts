@@ -1,9 +1,9 @@
-import { KIND_TRAITS, type OperationKind, parseOperationKind } from '../../core/base/kinds.ts';
-import { formatNamesById } from '../../core/base/people.ts';
-import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { formatAbortOffer, formatWayForward } from '../../core/approvals/open-choices.ts';
 import { getApprovalTarget, isOvertakenBy } from '../../core/approvals/same-request.ts';
 import { checkCanEndMove } from '../../core/approvals/voters.ts';
+import { KIND_TRAITS, type OperationKind, parseOperationKind } from '../../core/base/kinds.ts';
+import { formatNamesById } from '../../core/base/people.ts';
+import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { findIntentHolder } from '../../core/operation/intent.ts';
 import { findApprovedRound, type Operation } from '../../core/operation/operation.ts';
 import { isAbortOpen } from '../../core/operation/stall.ts';

@@ -1,10 +1,10 @@
 import { findKindTraits } from '../../core/base/kinds.ts';
-import { hasDecidedPlacement } from '../../core/operation/intent.ts';
 import { type LedgerEvent, toEvents } from '../../core/events/events.ts';
+import { isDismissed } from '../../core/flows/follow-ups.ts';
 import { mayOmitDismissals } from '../../core/ledger/live-events.ts';
 import { type OperationIndex, RECENT_OPERATION_COUNT } from '../../core/ledger/operation-index.ts';
+import { hasDecidedPlacement } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import { isDismissed } from '../../core/flows/follow-ups.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { readLiveRecords } from '../ledger/live-records.ts';
 import {

@@ -1,15 +1,15 @@
-import { findIdentity } from '../../core/base/people.ts';
 import { refuseUnknownPrincipal } from '../../core/approvals/principals.ts';
-import { TEST_PAGE_FORM } from '../../core/watch/test-page/test-page.ts';
+import { findIdentity } from '../../core/base/people.ts';
 import { parseCommand } from '../../core/slack/commands.ts';
 import { type CliResponse, type InboundRequest, isVoteModal, type SignedRequest } from '../../core/slack/inbound.ts';
+import { TEST_PAGE_FORM } from '../../core/watch/test-page/test-page.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
-import { forwardTestPage } from '../watch/test-page/forward.ts';
 import { invokeForCli } from '../slack/functions.ts';
 import { parsePayload } from '../slack/slack-payloads.ts';
+import { forwardTestPage } from '../watch/test-page/forward.ts';
 
 /** The parts of a function URL's event that matter here (Lambda developer guide, "Invoking Lambda function URLs"). */
 interface UrlEvent {

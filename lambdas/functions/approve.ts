@@ -6,8 +6,6 @@ import { ok } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import type { VetoPoll } from '../../core/operation/armed.ts';
-import { escapeProse, packSections } from '../../core/wording/block-kit.ts';
-import { prefixIfDrill } from '../../core/wording/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';
 import {
   type CliResponse,
@@ -19,13 +17,14 @@ import {
 import { renderModalView, renderRefusalModal } from '../../core/slack/messages/view.ts';
 import { formatVoteReceipt, PENDING_ABORT_TEXT } from '../../core/slack/messages/vote-receipt.ts';
 import type { SelfTestRequest } from '../../core/slack/self-test-request.ts';
+import { escapeProse, packSections } from '../../core/wording/block-kit.ts';
+import { prefixIfDrill } from '../../core/wording/text.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
-import { createLedger, loadOperation } from '../ledger/ledger.ts';
-import { settleVetoWindow } from '../watch/armed/vote.ts';
 import { loadGroupVoteModal, recordGroupVote } from '../groups/vote.ts';
+import { createLedger, loadOperation } from '../ledger/ledger.ts';
 import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
 import { recordVote, type VerifyVoter } from '../slack/approve/vote.ts';
@@ -42,6 +41,7 @@ import {
 } from '../slack/context.ts';
 import { isViewShown } from '../slack/slack.ts';
 import type { SlackPayload } from '../slack/slack-payloads.ts';
+import { settleVetoWindow } from '../watch/armed/vote.ts';
 
 /**
  * Records the votes of people and of the self-test, from buttons, dialogs and commands. An event with `armed` instead

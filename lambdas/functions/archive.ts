@@ -7,8 +7,8 @@ import { config } from '../base/config.ts';
 import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { createLedger } from '../ledger/ledger.ts';
-import { exportRunbooks } from '../runbook/archive.ts';
 import { listAllTruncations, listOperationTruncations } from '../ledger/truncation.ts';
+import { exportRunbooks } from '../runbook/archive.ts';
 
 /** EventBridge Scheduler's event has no records. */
 type ArchiveEvent = Partial<Pick<DynamoDBStreamEvent, 'Records'>>;

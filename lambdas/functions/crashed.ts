@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
 import { getOperationConfig } from '../../core/operation/self-test.ts';
+import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { createLedger } from '../ledger/ledger.ts';

@@ -1,7 +1,7 @@
 import { renderAddFindingButton } from '../../core/report/findings/findings-message.ts';
 import { renderSelfTestMessage } from '../../core/status/self-test/self-test-message.ts';
-import { publishFindings, recordDrillFindings } from '../report/findings/publish.ts';
 import { attachReport } from '../report/attach.ts';
+import { publishFindings, recordDrillFindings } from '../report/findings/publish.ts';
 import type { FeatureHooks } from '../slack/notify/publish-context.ts';
 
 /** The hooks through which features extend the Slack messages that `notify` renders. */

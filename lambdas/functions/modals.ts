@@ -1,7 +1,7 @@
-import { findDetailsModal } from '../report/details/modals.ts';
-import { findFindingModal } from '../report/findings/modals.ts';
 import { findGroupModal } from '../groups/submit.ts';
 import { findReminderModal } from '../reminders/modals.ts';
+import { findDetailsModal } from '../report/details/modals.ts';
+import { findFindingModal } from '../report/findings/modals.ts';
 import type { FeatureModal } from '../slack/commands/modals.ts';
 
 const FEATURE_MODAL_LOOKUPS = [findReminderModal, findFindingModal, findGroupModal, findDetailsModal];

@@ -4,13 +4,13 @@ import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readWebhookSecrets } from '../base/secrets.ts';
-import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../watch/webhook-senders.ts';
 import {
   createTextResponse,
   type FunctionUrlEvent,
   type FunctionUrlResponse,
   getHeader,
 } from '../slack/receiver/verify.ts';
+import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../watch/webhook-senders.ts';
 
 const MAX_BODY_BYTES = 256 * 1024;
 const MAX_REQUEST_AGE_MS = 300_000;

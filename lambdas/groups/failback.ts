@@ -1,7 +1,6 @@
-import { listGroupMembers } from '../../core/config/groups.ts';
 import { isAboutToAsk } from '../../core/approvals/same-request.ts';
+import { listGroupMembers } from '../../core/config/groups.ts';
 import { isWaveRequest } from '../../core/events/group-request.ts';
-import { needsGroupApproval } from '../../core/operation/groups/groups.ts';
 import {
   formatFailbackList,
   listFailbackEntries,
@@ -9,6 +8,7 @@ import {
   renderFailbackListModal,
 } from '../../core/groups/failback-list.ts';
 import { findWaveOffer } from '../../core/groups/wave-offer.ts';
+import { needsGroupApproval } from '../../core/operation/groups/groups.ts';
 import { showJoin } from '../slack/approve/join.ts';
 import type { CommandHandler } from '../slack/commands/handler.ts';
 import { respondWithData } from '../slack/commands/respond.ts';

@@ -1,10 +1,10 @@
 import { isSameRequest } from '../../core/approvals/same-request.ts';
 import { type GroupRequest, getGroupMoveKind } from '../../core/events/group-request.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import type { GroupDraft } from '../../core/groups/group-modals.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { acquireLockOrFindHolder } from '../flows/operation-lock.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import { loadNewestOperations } from '../ledger/group-operations.ts';
-import { acquireLockOrFindHolder } from '../flows/operation-lock.ts';
 
 /** Returns the newest operations of a request's applications that are real moves of its kind, but not part of it. */
 export async function loadOtherRequests(

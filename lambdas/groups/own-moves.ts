@@ -1,6 +1,6 @@
 import type { GroupRequest } from '../../core/events/group-request.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import { isOwnMove, listUnstartedApplications } from '../../core/groups/own-moves.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import { loadNewestOperations } from '../ledger/group-operations.ts';
 import type { Ledger } from '../ledger/ledger.ts';

@@ -1,9 +1,5 @@
-import { type Message, packLines, SLACK_LIMITS } from '../../core/wording/block-kit.ts';
-import { formatMessageUrl } from '../../core/wording/link.ts';
-import type { GroupRequest } from '../../core/events/group-request.ts';
 import { type LedgerEvent, toEvents } from '../../core/events/events.ts';
-import { foldOperation } from '../../core/operation/operation.ts';
-import { secondsSince } from '../../core/operation/waiting.ts';
+import type { GroupRequest } from '../../core/events/group-request.ts';
 import { getGroupStatus, MAX_GROUP_MENTIONS, renderGroupMessage } from '../../core/groups/group-message.ts';
 import { formatMemberLines, formatMemberSummaryLines, toMemberPlan } from '../../core/groups/lines.ts';
 import { listGroupNotices, listTeamNotices } from '../../core/groups/notices.ts';
@@ -14,9 +10,13 @@ import {
 } from '../../core/groups/notification.ts';
 import { listMoves } from '../../core/groups/own-moves.ts';
 import { buildRefusedVotesNotice } from '../../core/groups/refused-votes.ts';
+import { foldOperation } from '../../core/operation/operation.ts';
+import { secondsSince } from '../../core/operation/waiting.ts';
 import { findHomeBackEvent, formatStopByPeopleNote } from '../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../core/slack/messages/own-message.ts';
 import { formatMentionPrefix } from '../../core/slack/messages/state.ts';
+import { type Message, packLines, SLACK_LIMITS } from '../../core/wording/block-kit.ts';
+import { formatMessageUrl } from '../../core/wording/link.ts';
 import { findChannelProblem } from '../slack/channel-access.ts';
 import { dropGuests } from '../slack/guests.ts';
 import { isMessageUneditable, SlackCallError } from '../slack/notify/call-errors.ts';

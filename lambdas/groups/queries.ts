@@ -2,29 +2,29 @@ import { formatModeLine } from '../../core/base/mode.ts';
 import { formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err } from '../../core/base/result.ts';
 import { countMovableMembers, findGroupName, findWaves, listGroupMembers } from '../../core/config/groups.ts';
-import { escapeEntities } from '../../core/wording/block-kit.ts';
 import {
   formatGroupSubject,
   getGroupMoveKind,
   isWaveRequest,
   type LeftOutMember,
 } from '../../core/events/group-request.ts';
-import { listLeftByPlan } from '../../core/operation/left-behind.ts';
 import { formatGroupText } from '../../core/groups/group-message.ts';
+import { buildGroupScreen } from '../../core/groups/group-screen.ts';
 import * as lines from '../../core/groups/lines.ts';
 import { listMoves } from '../../core/groups/own-moves.ts';
 import { findGroupOutcome } from '../../core/groups/state.ts';
 import type { GroupView } from '../../core/groups/view.ts';
-import { isAwaitingDecision } from '../../core/status/operation.ts';
-import { buildPlanData } from '../../core/status/plan.ts';
-import { buildGroupScreen } from '../../core/groups/group-screen.ts';
-import type { WatchCommandData } from '../../core/watch/command-data.ts';
+import { listLeftByPlan } from '../../core/operation/left-behind.ts';
 import { listNotReadyWarnings } from '../../core/slack/messages/decision.ts';
 import { listLeftBehindWarnings } from '../../core/slack/messages/left-behind.ts';
 import { getPhase } from '../../core/slack/messages/state.ts';
+import { isAwaitingDecision } from '../../core/status/operation.ts';
+import { buildPlanData } from '../../core/status/plan.ts';
+import type { WatchCommandData } from '../../core/watch/command-data.ts';
+import { escapeEntities } from '../../core/wording/block-kit.ts';
+import { readReadinessNotice } from '../flows/draft.ts';
 import { loadGroupOperations, loadNewestOperations } from '../ledger/group-operations.ts';
 import { loadOperations } from '../ledger/ledger.ts';
-import { readReadinessNotice } from '../flows/draft.ts';
 import type { Query, QueryContext } from '../slack/commands/query.ts';
 import { previewPromote } from '../status/plan.ts';
 import { observeStaggered } from './concurrency.ts';

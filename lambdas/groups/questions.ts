@@ -1,6 +1,6 @@
+import type { EventData, LedgerEvent } from '../../core/events/events.ts';
 import type { Message } from '../../core/wording/block-kit.ts';
 import { toMessage } from '../../core/wording/message.ts';
-import type { EventData, LedgerEvent } from '../../core/events/events.ts';
 import { SlackCallError } from '../slack/notify/call-errors.ts';
 import type { PublishDependencies } from '../slack/notify/publish-context.ts';
 import { POST_INTERVAL_MS } from '../slack/notify/update-thread.ts';

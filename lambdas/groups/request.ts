@@ -1,22 +1,22 @@
 import { randomUUID } from 'node:crypto';
+import { isAboutToAsk } from '../../core/approvals/same-request.ts';
 import { refuse } from '../../core/base/refusals.ts';
 import { listGroupMembers } from '../../core/config/groups.ts';
-import { isAboutToAsk } from '../../core/approvals/same-request.ts';
 import {
   type GroupMoveKind,
   type GroupRequest,
   getGroupMoveKind,
   isWaveRequest,
 } from '../../core/events/group-request.ts';
-import { needsGroupApproval } from '../../core/operation/groups/groups.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import type { WaveOffer } from '../../core/groups/failback-list.ts';
 import { renderGroupCheckingModal, renderGroupModal } from '../../core/groups/group-modals.ts';
+import { needsGroupApproval } from '../../core/operation/groups/groups.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { isAwaitingApprovalOf } from '../../core/slack/messages/join.ts';
-import { createOperationId } from '../ledger/operation-id.ts';
 import { planOperation, recordDraft } from '../flows/draft.ts';
 import { ensureLockHolderExecution } from '../flows/operation-lock.ts';
 import { isDraftOf } from '../flows/request.ts';
+import { createOperationId } from '../ledger/operation-id.ts';
 import { showJoin } from '../slack/approve/join.ts';
 import { type CommandHandler, type CommandRequest, requirePerson } from '../slack/commands/handler.ts';
 import { showRefusal } from '../slack/commands/respond.ts';

@@ -1,13 +1,13 @@
-import { hasYetToComeHome } from '../../core/evidence/earlier-waves.ts';
 import type { GroupRequest } from '../../core/events/group-request.ts';
-import { findIntendedRegion } from '../../core/operation/intent.ts';
-import { findApprovedRound } from '../../core/operation/operation.ts';
+import { hasYetToComeHome } from '../../core/evidence/earlier-waves.ts';
 import {
   findHeldMembers,
   formatHeldReason,
   listNeededPartners,
   type MemberChoice,
 } from '../../core/groups/shared-databases.ts';
+import { findIntendedRegion } from '../../core/operation/intent.ts';
+import { findApprovedRound } from '../../core/operation/operation.ts';
 import { isMove, isMoveFromHome, type Plan } from '../../core/plan/plan.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';

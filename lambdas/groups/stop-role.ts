@@ -1,6 +1,6 @@
+import { requireStopRole } from '../../core/approvals/votes.ts';
 import { checkRole, findIdentity } from '../../core/base/people.ts';
 import type { Refusal } from '../../core/base/refusals.ts';
-import { requireStopRole } from '../../core/approvals/votes.ts';
 import { loadGroupView } from './queries.ts';
 
 /** Returns a refusal if the account may decline or abort no member of a group's request. An approver waits for no read. */

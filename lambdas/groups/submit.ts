@@ -1,14 +1,14 @@
+import { isOvertakenBy } from '../../core/approvals/same-request.ts';
 import { checkRole, findIdentity } from '../../core/base/people.ts';
 import { formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { findGroupName, listGroupMembers } from '../../core/config/groups.ts';
-import { isOvertakenBy } from '../../core/approvals/same-request.ts';
 import { type GroupMoveKind, getGroupMoveKind, isWaveRequest } from '../../core/events/group-request.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import { OPEN_WAVE_ACTION } from '../../core/groups/failback-list.ts';
 import { OVERRIDE_FIELD, renderGroupModal } from '../../core/groups/group-modals.ts';
-import { OPEN_GROUP_ACTION } from '../../core/watch/watch-message.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { GROUP_MODAL, type SubmissionResponse } from '../../core/slack/inbound.ts';
 import { isAwaitingApprovalOf } from '../../core/slack/messages/join.ts';
+import { OPEN_GROUP_ACTION } from '../../core/watch/watch-message.ts';
 import { checkRequest, isDraftOf, isFromDraftDialog, requestOperation } from '../flows/request.ts';
 import { loadJoinView } from '../slack/approve/join.ts';
 import { type FeatureModal, type FindFeatureModal, toFieldError, toFinalError } from '../slack/commands/modals.ts';

@@ -7,8 +7,8 @@ import {
   type Stream,
   type StreamNames,
 } from '../../core/base/streams.ts';
-import { createNextEvent, serializeEvent } from '../../core/ledger/chain.ts';
 import { type LedgerRecord, type NewEvent, toEvents } from '../../core/events/events.ts';
+import { createNextEvent, serializeEvent } from '../../core/ledger/chain.ts';
 import { listLiveSeqs } from '../../core/ledger/live-events.ts';
 import { findNewerVersionProblem } from '../../core/ledger/newer-version.ts';
 import { foldOperation, type Operation } from '../../core/operation/operation.ts';

@@ -1,6 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { findKindTraits } from '../../core/base/kinds.ts';
-import { hasDecidedPlacement } from '../../core/operation/intent.ts';
 import { toEvents } from '../../core/events/events.ts';
 import {
   EMPTY_INDEX,
@@ -8,6 +7,7 @@ import {
   type OperationIndex,
   RECENT_OPERATION_COUNT,
 } from '../../core/ledger/operation-index.ts';
+import { hasDecidedPlacement } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import type { Dependencies } from './dependencies.ts';
 import { type Ledger, tryLoadOperations } from './ledger.ts';

@@ -3,18 +3,13 @@ import { mayMove } from '../../core/base/mode.ts';
 import { READINESS_RUNS_KEY } from '../../core/base/streams.ts';
 import { isUnanswered } from '../../core/checks/finding-ids.ts';
 import { areRightsDue } from '../../core/checks/own-rights.ts';
+import type { NewEvent } from '../../core/events/events.ts';
+import { type Readiness, withoutSettledFindings } from '../../core/events/readiness.ts';
 import { listWaveMates } from '../../core/operation/groups/partners.ts';
 import { findIntentHolder } from '../../core/operation/intent.ts';
-import type { NewEvent } from '../../core/events/events.ts';
 import { getRunningRegion } from '../../core/operation/location.ts';
-import { type Readiness, withoutSettledFindings } from '../../core/events/readiness.ts';
 import { hasRaisedCounts } from '../../core/operation/rotation.ts';
-import { findDisarmingFinding } from '../../core/watch/armed/holding-findings.ts';
-import {
-  findReadinessChanges,
-  markChangesNotified,
-  selectPostedChanges,
-} from '../../core/readiness/changes.ts';
+import { findReadinessChanges, markChangesNotified, selectPostedChanges } from '../../core/readiness/changes.ts';
 import type { ApplicationChanges } from '../../core/readiness/changes-message.ts';
 import { sampleHomeInstanceSizes } from '../../core/readiness/home-instances.ts';
 import { findLastMove } from '../../core/readiness/last-move.ts';
@@ -23,15 +18,16 @@ import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../co
 import { type ApplicationReads, listUnansweredReads } from '../../core/readiness/repeat.ts';
 import { listServicesSuspendedByMuster } from '../../core/readiness/suspended-services.ts';
 import { findLastWriter } from '../../core/steps/promote-database/last-writer.ts';
+import { findDisarmingFinding } from '../../core/watch/armed/holding-findings.ts';
 import { getPagingTopicArn } from '../aws/pager.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { findDelegations, isInPublicDns } from '../checks/delegations.ts';
 import { describeMeans } from '../checks/means.ts';
-import type { Dependencies } from '../ledger/dependencies.ts';
 import { loadDrillResults } from '../evidence/drill-results.ts';
-import type { Ledger } from '../ledger/ledger.ts';
 import { readArmedHomeLostSince, readLostRegions, readRegionChosenByHand } from '../evidence/placement-history.ts';
 import { getLatestReadiness, READINESS_HISTORY_LENGTH, toReadinessSnapshots } from '../evidence/readiness-history.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
+import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { tryIdleWrite } from '../plan/idle-write.ts';
 import { requireChannelAccess } from '../slack/channel-access.ts';

@@ -2,12 +2,12 @@ import { unknown } from '../../core/base/observed.ts';
 import { countFindingsByVerdict, withoutSettledFindings } from '../../core/events/readiness.ts';
 import { postponeProof } from '../../core/events/verdict.ts';
 import { judgeReadiness } from '../../core/evidence/verdict/verdict.ts';
+import { mayUsersFail } from '../../core/plan/assessment/watch-findings.ts';
 import {
   type ApplicationReadiness,
   formatReadiness,
   formatReadinessVerdict,
 } from '../../core/readiness/readiness-message.ts';
-import { mayUsersFail } from '../../core/plan/assessment/watch-findings.ts';
 import { readArmedHomeLostSince } from '../evidence/placement-history.ts';
 import {
   getLatestReadiness,

@@ -2,16 +2,16 @@ import { doesStatusPass } from '../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { mayMove } from '../../core/base/mode.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import type { Readiness } from '../../core/events/readiness.ts';
 import { canTestWriteUrl, hasWriteUrlWarning } from '../../core/evidence/test-write.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { CONCLUSIVE_WAIT_MS, COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
 import { sendWriteRequest } from '../aws/write-request.ts';
 import { tryCall } from '../base/errors.ts';
 import { sleep } from '../base/wait-budget.ts';
-import type { Ledger } from '../ledger/ledger.ts';
 import { readCurrentPlacement } from '../evidence/placement-history.ts';
+import type { Ledger } from '../ledger/ledger.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
 
 const RETRY_AFTER_MS = 10_000;

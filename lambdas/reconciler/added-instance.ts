@@ -8,11 +8,11 @@ import {
   isInstanceStarting,
 } from '../../core/data/added-instance.ts';
 import { isInstanceServing } from '../../core/data/database-state.ts';
-import { isAdjustmentDue } from '../../core/operation/adjustment-due.ts';
-import { getApprovedAppOr } from '../../core/plan/terms.ts';
-import { findIntentHolder } from '../../core/operation/intent.ts';
 import type { Note } from '../../core/events/notes.ts';
+import { isAdjustmentDue } from '../../core/operation/adjustment-due.ts';
+import { findIntentHolder } from '../../core/operation/intent.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';
+import { getApprovedAppOr } from '../../core/plan/terms.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';

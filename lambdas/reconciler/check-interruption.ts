@@ -1,6 +1,6 @@
+import type { NewEvent } from '../../core/events/events.ts';
 import { getHeartbeatInterval_s } from '../../core/operation/folds/interruption.ts';
 import { findIntentHolder } from '../../core/operation/intent.ts';
-import type { NewEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';

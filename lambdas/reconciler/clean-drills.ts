@@ -1,7 +1,7 @@
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
-import { getApprovedAppOr } from '../../core/plan/terms.ts';
 import { isSuccessfulMove, mayHaveMovedApplication } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
+import { getApprovedAppOr } from '../../core/plan/terms.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { rollBackDrill } from '../steps/clean-drill.ts';
 import type { Guard } from '../steps/guard.ts';

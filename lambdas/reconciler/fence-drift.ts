@@ -1,14 +1,14 @@
 import { type Act, isSameAct } from '../../core/aws/acts.ts';
 import { formatStopAdvice } from '../../core/base/controllers.ts';
-import type { FenceChange } from '../../core/operation/fence/decide.ts';
 import { isFenceConfirmed } from '../../core/events/fence.ts';
+import type { FenceChange } from '../../core/operation/fence/decide.ts';
 import { isFencing } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { describeUndoneChange } from '../../core/operation/reverted-changes.ts';
 import { getPreviousCapacity } from '../../core/operation/undo.ts';
 import { getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
-import { mustShowChange, rememberAccepted } from '../runner/accepted-changes.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
+import { mustShowChange, rememberAccepted } from '../runner/accepted-changes.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
 const ROLLBACK_WINDOW_MS = 10 * 60_000;

@@ -1,10 +1,10 @@
 import { assertNever } from '../../core/base/refusals.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
-import { formatNoReturnCause } from '../../core/wording/acts.ts';
-import { formatRollbackPromise } from '../../core/wording/rollback.ts';
 import type { NewEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { formatRepeatCommand } from '../../core/plan/requests.ts';
+import { formatNoReturnCause } from '../../core/wording/acts.ts';
+import { formatRollbackPromise } from '../../core/wording/rollback.ts';
 import { type ExecutionObservation, observeExecution, startExecution } from '../aws/executions.ts';
 import { emitMetric } from '../base/metric.ts';
 import type { RecentOperations, ReconcilerDependencies } from '../ledger/recent-operations.ts';

@@ -1,8 +1,8 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import type { NewEvent } from '../../core/events/events.ts';
 import { decideFence, type FenceScope } from '../../core/operation/fence/decide.ts';
 import { findFenceHolder, findIntentHolder, getIntentFor, isMoveUnderWay } from '../../core/operation/intent.ts';
-import type { NewEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { listFenceActsInForce, planWorkerRestart } from '../../core/operation/undo.ts';
 import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';
@@ -15,16 +15,16 @@ import {
 } from '../../core/reconciler/divergence.ts';
 import { checkGuardedChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
 import { listStrandedWorkers } from '../../core/steps/switch-workers/to-dos.ts';
-import { loadOperation } from '../ledger/ledger.ts';
 import { readCurrentPlacement } from '../evidence/placement-history.ts';
+import { loadOperation } from '../ledger/ledger.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { applySettings } from '../steps/rollback.ts';
 import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
 import { applyFenceChanges } from './enforce-fence.ts';
-import { recordNoteOnce } from './rollback-log.ts';
 import { describeUndoneFence, reportUndoneFence } from './fence-drift.ts';
+import { recordNoteOnce } from './rollback-log.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 const ACTOR = 'muster:reconciler';

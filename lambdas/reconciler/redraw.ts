@@ -1,5 +1,5 @@
-import { hasReport } from '../../core/operation/has-report.ts';
 import type { LedgerRecord } from '../../core/events/events.ts';
+import { hasReport } from '../../core/operation/has-report.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { hasBaseExpiredBetween } from '../../core/steps/report/base-backup.ts';
 import { invokeRedraw } from '../aws/functions.ts';

@@ -1,9 +1,9 @@
 import { isServiceUp, planCapacityRaise } from '../../core/aws/capacity.ts';
 import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
+import type { Note } from '../../core/events/notes.ts';
 import { findIntentHolder, getIntent } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { Note } from '../../core/events/notes.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { canRaiseCapacityLater } from '../../core/reconciler/due.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';

@@ -3,10 +3,10 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import { getStepData } from '../../core/runner/step-data.ts';
 import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement/placement.ts';
 import { isLateWorkerStartDue } from '../../core/reconciler/due.ts';
+import { getStepData } from '../../core/runner/step-data.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
 import { wasLateWorkerStarted } from '../../core/steps/switch-workers/worker-starts.ts';
@@ -16,8 +16,8 @@ import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
-import { recordNoteOnce } from './rollback-log.ts';
 import { getLateCapacity } from './retry-scale-out.ts';
+import { recordNoteOnce } from './rollback-log.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 

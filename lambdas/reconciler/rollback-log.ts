@@ -1,8 +1,8 @@
 import type { FailedAdjustment } from '../../core/aws/changes.ts';
 import { isSameIgnoringWording } from '../../core/base/same.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
 import type { EventData } from '../../core/events/events.ts';
 import type { Note } from '../../core/events/notes.ts';
-import type { StepId } from '../../core/base/step-rules.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 
 /**

@@ -2,8 +2,8 @@ import { addDays, formatDay, toLocalTime } from '../../core/base/calendar.ts';
 import type { Identity } from '../../core/base/people.ts';
 import { assertNever, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../core/base/result.ts';
-import { escapeEntities, type ModalView, quotePerson, quoteText } from '../../core/wording/block-kit.ts';
 import type { NewEvent } from '../../core/events/events.ts';
+import { formatRequestCommand } from '../../core/plan/requests.ts';
 import { getNextRehearsal } from '../../core/reminders/due.ts';
 import { parseReminderAction, type ReminderAction } from '../../core/reminders/ids.ts';
 import { formatMention } from '../../core/reminders/reminder-message.ts';
@@ -17,9 +17,9 @@ import {
 } from '../../core/reminders/reminder-modals-message.ts';
 import { getRehearsalInterval, getRota } from '../../core/reminders/round.ts';
 import { findCurrentTurn, listTurns, pickSuccessor } from '../../core/reminders/turns.ts';
-import { formatRequestCommand } from '../../core/plan/requests.ts';
 import type { ReminderIds, SubmissionResponse } from '../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../core/slack/messages/view.ts';
+import { escapeEntities, type ModalView, quotePerson, quoteText } from '../../core/wording/block-kit.ts';
 import {
   checkDayInRange,
   type FindFeatureModal,

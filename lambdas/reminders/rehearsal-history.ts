@@ -2,11 +2,10 @@ import type { Day } from '../../core/base/calendar.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { servesBoth } from '../../core/base/config/serves.ts';
 import { withManualAdvice } from '../../core/base/manual-advice.ts';
-import { hasDecidedPlacement } from '../../core/operation/intent.ts';
 import { toEvents } from '../../core/events/events.ts';
+import { hasDecidedPlacement } from '../../core/operation/intent.ts';
 import { locateApplication } from '../../core/operation/location.ts';
 import { areUsersPromoted } from '../../core/operation/rotation.ts';
-import { filterOpenFindings, foldFindings } from '../../core/report/findings/fold.ts';
 import { foldReminders } from '../../core/reminders/fold.ts';
 import {
   findLastDrillRequestTime,
@@ -20,10 +19,11 @@ import {
   toPinIssue,
 } from '../../core/reminders/open-issues.ts';
 import type { ApplicationReminders } from '../../core/reminders/round.ts';
-import type { Ledger } from '../ledger/ledger.ts';
+import { filterOpenFindings, foldFindings } from '../../core/report/findings/fold.ts';
 import { readCurrentPlacement } from '../evidence/placement-history.ts';
-import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { loadActiveLocks } from '../flows/person-locks.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { loadBackToPassedDrill } from './passed-drill.ts';
 
 /** An application's reminder state, plus the background facts that a reminder message shows. */

@@ -1,10 +1,10 @@
 import type { Day } from '../../core/base/calendar.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { toFallbackMessage } from '../../core/wording/block-kit.ts';
 import { type NewEvent, toEvents } from '../../core/events/events.ts';
 import { foldReminders } from '../../core/reminders/fold.ts';
 import { type ReminderContent, renderReminderMessage } from '../../core/reminders/reminder-message.ts';
 import { findDueReminder, listDueTopicIds } from '../../core/reminders/round.ts';
+import { toFallbackMessage } from '../../core/wording/block-kit.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { SlackCallError } from '../slack/notify/call-errors.ts';
 import type { MessageRef, Slack, SlackFailure, SlackResult } from '../slack/slack.ts';

@@ -1,12 +1,12 @@
 import { mayDrill } from '../../core/base/mode.ts';
 import { formatRefusal, refuse } from '../../core/base/refusals.ts';
-import { formatMessageUrl } from '../../core/wording/link.ts';
 import { type LedgerEvent, toEvents } from '../../core/events/events.ts';
 import { renderCloseButtons } from '../../core/report/findings/findings-message.ts';
 import { buildLostRowsAppendix } from '../../core/report/lost-rows.ts';
 import { findOutdatedFiles } from '../../core/report/posted-files.ts';
 import { listRounds } from '../../core/report/rounds.ts';
 import { formatReportSummary } from '../../core/report/summary-message.ts';
+import { formatMessageUrl } from '../../core/wording/link.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { Query } from '../slack/commands/query.ts';
 import { findRootMessage } from '../slack/notify/view.ts';

@@ -1,9 +1,8 @@
+import { evaluateGate } from '../../core/approvals/gate.ts';
 import { assertNever } from '../../core/base/refusals.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
-import type { Operation } from '../../core/operation/operation.ts';
-import { evaluateGate } from '../../core/approvals/gate.ts';
-import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
 import { getStepRules } from '../../core/base/step-rules.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import {
   getAgeAndRetries,
   getCrashBackoff_s,
@@ -11,6 +10,7 @@ import {
   scaleWaitByOpenSteps_s,
   secondsSince,
 } from '../../core/operation/waiting.ts';
+import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { applyPauseVerdict } from './paused.ts';
 import { endOperation, pauseStep, repeatIn, requireOperation, toIsoTime } from './step-events.ts';

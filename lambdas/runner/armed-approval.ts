@@ -1,8 +1,8 @@
 import { withMainEntranceOnly } from '../../core/base/config/entrances.ts';
+import type { EventData } from '../../core/events/events.ts';
 import { isApprovedByMuster } from '../../core/operation/armed.ts';
 import { findHomeLostAgainAt } from '../../core/operation/flapping-home.ts';
 import type { ApprovalRound } from '../../core/operation/folds/rounds.ts';
-import type { EventData } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { hasOnlyFailedCalls } from '../../core/operation/stall.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';

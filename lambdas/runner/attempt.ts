@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isRebuildOnly } from '../../core/data/rebuild.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
 import { getStepElapsed_s, secondsSince } from '../../core/operation/waiting.ts';
 import { orientAppForMove, orientAppForRebuild } from '../../core/plan/direction.ts';
 import { applyPlanToApp } from '../../core/plan/targets.ts';
+import type { StepInput, StepResult } from '../../core/runner/protocol.ts';
 import { findAssumeRoleRefusal } from '../base/account-credentials.ts';
 import type { StepDependencies } from './dependencies.ts';
 import type { PauseOptions, PreviousObservation, Step, StepContext } from './step.ts';

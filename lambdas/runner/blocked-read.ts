@@ -1,9 +1,9 @@
 import type { FailedRead } from '../../core/events/events.ts';
-import { MIN_PROGRESS_INTERVAL_S } from '../../core/runner/pace.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
 import { ASK_AFTER_STALL_S } from '../../core/operation/stall.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
+import { MIN_PROGRESS_INTERVAL_S } from '../../core/runner/pace.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import { type Attempt, findAccessBlocker, isBestEffort, pauseOrEndUnconfirmed } from './attempt.ts';
 import { formatElapsed, isOutOfTime } from './patience.ts';
 import { getNextPollDelay_s } from './perform.ts';

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
 

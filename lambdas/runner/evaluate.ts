@@ -1,11 +1,11 @@
 import type { Act } from '../../core/aws/acts.ts';
 import { assertNever } from '../../core/base/refusals.ts';
-import { getApprovedApp } from '../../core/plan/terms.ts';
-import { findOpenWait } from '../../core/operation/folds/steps.ts';
-import { formatActOfPlan } from '../../core/wording/acts.ts';
 import type { FailedRead } from '../../core/events/events.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
+import { findOpenWait } from '../../core/operation/folds/steps.ts';
 import { isBlockedByRead } from '../../core/operation/stall.ts';
+import { getApprovedApp } from '../../core/plan/terms.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
+import { formatActOfPlan } from '../../core/wording/acts.ts';
 import { collectFailedCalls } from '../base/failed-calls.ts';
 import { setEndpointHistoryFromPlan } from '../plan/endpoint-history.ts';
 import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
@@ -24,8 +24,8 @@ import {
 } from './patience.ts';
 import { CHANGES_ACCEPTED_RESULT, getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
 import { recordProgress, recordProgressIfDue } from './progress.ts';
-import { requestNewApproval, tryCloseRound } from './round.ts';
 import { reportSetBack } from './reverted-changes.ts';
+import { requestNewApproval, tryCloseRound } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
 import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT } from './step-events.ts';
 

@@ -1,8 +1,8 @@
-import { listHolds } from '../../core/runner/holds.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
 import { isAskingAboutStall } from '../../core/operation/stall.ts';
 import { findWithheldReason } from '../../core/operation/withheld.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
+import { listHolds } from '../../core/runner/holds.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import type { Attempt } from './attempt.ts';
 import { withdrawNoReturn } from './no-return.ts';
 import { replanAndAsk } from './round.ts';

@@ -1,12 +1,12 @@
-import { type Act, isSameAct } from '../../core/aws/acts.ts';
-import { getMoveRules } from '../../core/data/kinds.ts';
 import { hasGivenUpCall } from '../../core/approvals/freshness.ts';
+import { type Act, isSameAct } from '../../core/aws/acts.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
+import { getMoveRules } from '../../core/data/kinds.ts';
 import { type EventData, toEvents } from '../../core/events/events.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import { countNoReturnEntries, foldAbort } from '../../core/operation/folds/abort.ts';
 import { findObservedNoReturn } from '../../core/operation/folds/no-return.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { hasWriterMoveBegun } from '../../core/operation/stall.ts';
-import type { StepId } from '../../core/base/step-rules.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, recordStepNote, requireOperation } from './step-events.ts';
 

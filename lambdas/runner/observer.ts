@@ -1,6 +1,6 @@
 import { sleep } from '../base/wait-budget.ts';
-import { observePlacement } from '../plan/observe-placement.ts';
 import type { Observer } from '../ledger/dependencies.ts';
+import { observePlacement } from '../plan/observe-placement.ts';
 
 /** The default observer, which queries AWS and uses the real clock. */
 export const AWS_OBSERVER: Observer = {

@@ -1,6 +1,6 @@
+import type { StepId } from '../../core/base/step-rules.ts';
 import type { NewEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { StepId } from '../../core/base/step-rules.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
 import type { Ledger } from '../ledger/ledger.ts';

@@ -1,26 +1,26 @@
+import { getApprovalRule } from '../../core/approvals/rule.ts';
+import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/approvals/solo-approval.ts';
 import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
+import type { EventData } from '../../core/events/events.ts';
 import {
   findOpenVetoWindow,
   formatArmedHold,
   getVetoWindowEnd,
   isApprovedByMuster,
 } from '../../core/operation/armed.ts';
-import { getApprovalRule } from '../../core/approvals/rule.ts';
-import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/approvals/solo-approval.ts';
 import type { ApprovalRound, Vote } from '../../core/operation/folds/rounds.ts';
 import { isGroupRound, needsGroupApproval } from '../../core/operation/groups/groups.ts';
 import { listAskedTogether } from '../../core/operation/groups/wave-stages.ts';
-import type { EventData } from '../../core/events/events.ts';
 import { getCurrentRound, type Operation } from '../../core/operation/operation.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
 import { loadGroupOperations } from '../ledger/group-operations.ts';
-import { recordPageOutcome } from './page-outcome.ts';
 import type { StepDependencies } from './dependencies.ts';
+import { recordPageOutcome } from './page-outcome.ts';
 
 interface PageText {
   readonly subject: string;

@@ -1,11 +1,11 @@
+import { getStepRules } from '../../core/base/step-rules.ts';
 import { isHomeLost } from '../../core/operation/folds/lost-region.ts';
 import { findPauseCause } from '../../core/operation/folds/pauses.ts';
-import { formatDuration } from '../../core/wording/text.ts';
+import { ASK_AFTER_STALL_S, getStall_s, isAskingAboutStall } from '../../core/operation/stall.ts';
+import { isMove } from '../../core/plan/plan.ts';
 import { isOutageLimitExceeded } from '../../core/runner/outage-limit.ts';
 import type { StepResult } from '../../core/runner/protocol.ts';
-import { ASK_AFTER_STALL_S, getStall_s, isAskingAboutStall } from '../../core/operation/stall.ts';
-import { getStepRules } from '../../core/base/step-rules.ts';
-import { isMove } from '../../core/plan/plan.ts';
+import { formatDuration } from '../../core/wording/text.ts';
 import { type Attempt, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
 import type { PauseOptions, StepContext } from './step.ts';
 

@@ -1,12 +1,12 @@
-import { formatNamesById } from '../../core/base/people.ts';
-import { findRenewalBeforeMove, RENEWAL_MARGIN_MS } from '../../core/approvals/renewal.ts';
-import { isPausedBeforeMove, type StepState } from '../../core/operation/folds/steps.ts';
-import type { LedgerRecord, NewEvent } from '../../core/events/events.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import { evaluateGate, type GateDecision } from '../../core/approvals/gate.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
+import { findRenewalBeforeMove, RENEWAL_MARGIN_MS } from '../../core/approvals/renewal.ts';
+import { formatNamesById } from '../../core/base/people.ts';
 import { getStepRules, type StepId } from '../../core/base/step-rules.ts';
+import type { LedgerRecord, NewEvent } from '../../core/events/events.ts';
+import { isPausedBeforeMove, type StepState } from '../../core/operation/folds/steps.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { getAgeAndRetries, getMinInvocationInterval_s, secondsSince } from '../../core/operation/waiting.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
 import type { PauseOptions, StepContext } from './step.ts';

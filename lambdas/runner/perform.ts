@@ -1,20 +1,20 @@
 import { isSameAct } from '../../core/aws/acts.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
 import { formatArmedHold } from '../../core/operation/armed.ts';
 import type { StepState } from '../../core/operation/folds/steps.ts';
-import { formatActOfPlan } from '../../core/wording/acts.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
-import type { StepId } from '../../core/base/step-rules.ts';
-import { getLastDecisionTime, getPollInterval_s } from '../../core/operation/waiting.ts';
 import { shouldCheckUsersBefore } from '../../core/operation/users.ts';
+import { getLastDecisionTime, getPollInterval_s } from '../../core/operation/waiting.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
+import { formatActOfPlan } from '../../core/wording/acts.ts';
 import { countAttempts, toCallFailure } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import { withholdCall } from './call-clearance.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { tryPassNoReturn, wasAnyCallAccepted, withdrawRefusedCall } from './no-return.ts';
-import { requestNewApproval } from './round.ts';
 import { rememberStepChange } from './reverted-changes.ts';
+import { requestNewApproval } from './round.ts';
 import {
   isOrderedWithAbort,
   PARTLY_ACCEPTED,

@@ -1,7 +1,7 @@
 import type { EventData } from '../../core/events/events.ts';
-import { getProgressInterval_s, MIN_PROGRESS_INTERVAL_S } from '../../core/runner/pace.ts';
 import { isAskingAboutStall } from '../../core/operation/stall.ts';
 import { secondsSince } from '../../core/operation/waiting.ts';
+import { getProgressInterval_s, MIN_PROGRESS_INTERVAL_S } from '../../core/runner/pace.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepContext } from './step.ts';
 import { appendUnlessEnded } from './step-events.ts';

@@ -1,10 +1,10 @@
-import { getApprovedApp } from '../../core/plan/terms.ts';
 import { getFirstAskedAt } from '../../core/operation/folds/steps.ts';
+import { isAskingAboutStall } from '../../core/operation/stall.ts';
+import { getPausedPollInterval_s, secondsSince } from '../../core/operation/waiting.ts';
+import { getApprovedApp } from '../../core/plan/terms.ts';
 import { GATE_POLL_INTERVAL_S } from '../../core/runner/pace.ts';
 import type { StepResult } from '../../core/runner/protocol.ts';
 import { isKeptPausedByLock, mayResume } from '../../core/runner/resume.ts';
-import { isAskingAboutStall } from '../../core/operation/stall.ts';
-import { getPausedPollInterval_s, secondsSince } from '../../core/operation/waiting.ts';
 import { tryCall } from '../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
 import { type AttemptResult, recordIfAbandonedByAws, runAttempt } from './evaluate.ts';

@@ -1,8 +1,8 @@
 import type { Act } from '../../core/aws/acts.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
-import { ASK_AFTER_STALL_S } from '../../core/operation/stall.ts';
 import type { StepId } from '../../core/base/step-rules.ts';
 import { describeUndoneChange } from '../../core/operation/reverted-changes.ts';
+import { ASK_AFTER_STALL_S } from '../../core/operation/stall.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import { mustShowChange, rememberAccepted } from './accepted-changes.ts';
 import { type Attempt, isBestEffort, pauseOrEndUnconfirmed } from './attempt.ts';
 import type { StepChange, StepContext } from './step.ts';

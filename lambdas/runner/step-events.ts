@@ -1,10 +1,10 @@
 import type { Act } from '../../core/aws/acts.ts';
 import { isSameIgnoringWording } from '../../core/base/same.ts';
-import type { EventData, EventType, LedgerRecord, NewEvent, StepOutcome } from '../../core/events/events.ts';
-import type { Operation } from '../../core/operation/operation.ts';
-import type { Note } from '../../core/events/notes.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
 import { getStepRules, type StepId } from '../../core/base/step-rules.ts';
+import type { EventData, EventType, LedgerRecord, NewEvent, StepOutcome } from '../../core/events/events.ts';
+import type { Note } from '../../core/events/notes.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import { loadOperation } from '../ledger/ledger.ts';
 import type { StepDependencies } from './dependencies.ts';
 import type { PauseOptions } from './step.ts';

@@ -1,11 +1,11 @@
-import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { findEvidenceFault, isApprovalProven, listApprovalRecords } from '../../core/approvals/evidence.ts';
+import { KIND_TRAITS } from '../../core/base/kinds.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
 import type { LedgerRecord } from '../../core/events/events.ts';
 import { findApprovedRound, type Operation } from '../../core/operation/operation.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
 import { isAskingAboutStall } from '../../core/operation/stall.ts';
-import type { StepId } from '../../core/base/step-rules.ts';
 import { getLastDecisionTime, secondsSince } from '../../core/operation/waiting.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import { tryCall } from '../base/errors.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { pauseStep, recordStepNote, repeatIn, STOP_RESULT } from './step-events.ts';

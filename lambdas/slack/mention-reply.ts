@@ -1,6 +1,6 @@
-import type { Block } from '../../core/wording/block-kit.ts';
 import type { MessageEvent } from '../../core/slack/events.ts';
 import { renderAnswerBlocks } from '../../core/slack/query-result.ts';
+import type { Block } from '../../core/wording/block-kit.ts';
 import type { RequestContext } from './context.ts';
 import type { SlackResult } from './slack.ts';
 

@@ -1,17 +1,17 @@
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { isApprovedByMuster } from '../../core/operation/armed.ts';
-import type { Operation } from '../../core/operation/operation.ts';
-import type { StepResult } from '../../core/runner/protocol.ts';
-import { isAskingAboutStall } from '../../core/operation/stall.ts';
 import type { StepId } from '../../core/base/step-rules.ts';
 import { getStepDefinition } from '../../core/flows/registry.ts';
+import { isApprovedByMuster } from '../../core/operation/armed.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { isAskingAboutStall } from '../../core/operation/stall.ts';
+import type { StepResult } from '../../core/runner/protocol.ts';
 import { formatStallOverPage, formatStallPage } from '../../core/slack/messages/page.ts';
 import { publishPagerMessage } from '../aws/pager.ts';
 import { tryCall } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
-import { SINGLE_QUICK_TRY } from '../runner/paging.ts';
-import { recordPageOutcome } from '../runner/page-outcome.ts';
 import type { StepDependencies } from '../runner/dependencies.ts';
+import { recordPageOutcome } from '../runner/page-outcome.ts';
+import { SINGLE_QUICK_TRY } from '../runner/paging.ts';
 import { recordStepNote } from '../runner/step-events.ts';
 
 /**

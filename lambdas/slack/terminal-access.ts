@@ -3,8 +3,8 @@ import type { Refusal } from '../../core/base/refusals.ts';
 import { findIneligibility, judgeAccount, listPossibleMembers, type Voters } from '../../core/base/voters.ts';
 import { logError } from '../base/log.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
-import type { Dependencies } from '../ledger/dependencies.ts';
 import { readRecordedVoters } from '../evidence/readiness-history.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
 import type { Responder, SlackResult } from './slack.ts';
 
 /**

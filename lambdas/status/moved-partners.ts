@@ -1,6 +1,6 @@
+import { listUnmovedFollowUps } from '../../core/flows/follow-ups.ts';
 import { findIntentHolder, isStandingPromote, isSuccessfulMove } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import { listUnmovedFollowUps } from '../../core/flows/follow-ups.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';

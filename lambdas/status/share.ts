@@ -1,13 +1,13 @@
 import { checkRole, findIdentity } from '../../core/base/people.ts';
 import { formatRefusal } from '../../core/base/refusals.ts';
 import { findWaves } from '../../core/config/groups.ts';
-import { context as contextBlock, escapeProse } from '../../core/wording/block-kit.ts';
-import { formatSlackTime, replaceSlackDatesWithUtc } from '../../core/wording/text.ts';
+import { formatPersonName } from '../../core/slack/messages/state.ts';
+import { type QueryResult, renderAnswerBlocks } from '../../core/slack/query-result.ts';
 import { SHARE_STATUS_ACTION } from '../../core/status/buttons.ts';
 import type { StatusData } from '../../core/status/data.ts';
 import { isAwaitingVerdict } from '../../core/status/headline.ts';
-import { formatPersonName } from '../../core/slack/messages/state.ts';
-import { type QueryResult, renderAnswerBlocks } from '../../core/slack/query-result.ts';
+import { context as contextBlock, escapeProse } from '../../core/wording/block-kit.ts';
+import { formatSlackTime, replaceSlackDatesWithUtc } from '../../core/wording/text.ts';
 import type { RequestContext } from '../slack/context.ts';
 import type { ActionPayload } from '../slack/slack-payloads.ts';
 import { queryStatus } from './status.ts';

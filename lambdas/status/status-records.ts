@@ -1,8 +1,8 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { toEvents } from '../../core/events/events.ts';
+import type { VerdictRecords } from '../../core/evidence/verdict/verdict.ts';
 import { RECENT_OPERATION_COUNT } from '../../core/ledger/operation-index.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { VerdictRecords } from '../../core/evidence/verdict/verdict.ts';
 import { isPassedDrill } from '../../core/reminders/open-issues.ts';
 import type { StatusLedgerRecords } from '../../core/status/ledger-records.ts';
 import type { Ledger } from '../ledger/ledger.ts';

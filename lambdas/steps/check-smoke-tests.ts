@@ -1,9 +1,9 @@
 import { isServerErrorStatus } from '../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
+import { isRiskAccepted } from '../../core/evidence/verdict/accepted-risks.ts';
 import { mayHomeRecover } from '../../core/operation/home-recovery.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import { isRiskAccepted } from '../../core/evidence/verdict/accepted-risks.ts';
 import { listPages, PAGE_TIMEOUT_MS, type Page, type PageResults } from '../../core/plan/health/smoke-tests.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import { askApplication } from '../aws/application-request.ts';

@@ -12,8 +12,8 @@ import {
 } from '../../core/steps/guard.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import { loadOperation } from '../ledger/ledger.ts';
-import { AWS_OBSERVER } from '../runner/observer.ts';
 import { type ApplicationHistory, readNewestOperationId } from '../ledger/recent-operations.ts';
+import { AWS_OBSERVER } from '../runner/observer.ts';
 
 /** Changes that follow each other within this time share one observation. */
 const OBSERVATION_TTL_MS = 5_000;

@@ -15,8 +15,8 @@ import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/data
 import { getRebuildClient } from '../data/kinds.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
-import type { StepContext } from '../runner/step.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
+import type { StepContext } from '../runner/step.ts';
 
 /** Returns the rebuild client. Its "home" is the side being rebuilt, which may be the standby (`orientAppForRebuild`). */
 export function requireRebuildClient({ configuredApp }: Pick<StepContext, 'configuredApp'>): RebuildClient {

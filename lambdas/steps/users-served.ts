@@ -1,6 +1,6 @@
 import { tryCallWithin } from '../base/wait-budget.ts';
-import type { StepContext } from '../runner/step.ts';
 import { probeHealth } from '../plan/observe-front-doors.ts';
+import type { StepContext } from '../runner/step.ts';
 
 /** A short timeout, because this check delays the step's next change. */
 const CHECK_TIMEOUT_MS = 1_000;

@@ -1,13 +1,13 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { formatRefusal, refuse } from '../../core/base/refusals.ts';
-import { escapeEntities, formatBold } from '../../core/wording/block-kit.ts';
-import { isAwaitingDecision } from '../../core/status/operation.ts';
-import { buildOperationScreen } from '../../core/terminal/operation-screen.ts';
-import type { WatchCommandData } from '../../core/watch/command-data.ts';
 import { formatPlainSummary } from '../../core/slack/messages/root.ts';
 import { getPhase } from '../../core/slack/messages/state.ts';
 import { buildThreadUpdate, packThreadLines, type ThreadCursor } from '../../core/slack/messages/thread.ts';
 import type { QueryResult } from '../../core/slack/query-result.ts';
+import { isAwaitingDecision } from '../../core/status/operation.ts';
+import { buildOperationScreen } from '../../core/terminal/operation-screen.ts';
+import type { WatchCommandData } from '../../core/watch/command-data.ts';
+import { escapeEntities, formatBold } from '../../core/wording/block-kit.ts';
 import { type Ledger, loadOperationWithHistory } from '../ledger/ledger.ts';
 import { loadRecentOperations } from '../ledger/recent-operations.ts';
 import type { Query } from '../slack/commands/query.ts';

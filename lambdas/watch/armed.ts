@@ -1,7 +1,8 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
-import { isArmedRequest } from '../../core/operation/armed.ts';
-import { getElapsed_s } from '../../core/wording/text.ts';
 import type { RecordedPlacement } from '../../core/evidence/placement-history.ts';
+import { isArmedRequest } from '../../core/operation/armed.ts';
+import { listAvailabilityChanges } from '../../core/steps/report/detected-outage.ts';
+import { findMember } from '../../core/watch/alert-members.ts';
 import {
   type ArmedDecision,
   createAnsweringHomeHold,
@@ -9,9 +10,8 @@ import {
   isTransientHold,
   withLastingHoldText,
 } from '../../core/watch/armed/decide.ts';
-import { findMember } from '../../core/watch/alert-members.ts';
 import { MAX_WATCH_SAMPLES } from '../../core/watch/debounce.ts';
-import { listAvailabilityChanges } from '../../core/steps/report/detected-outage.ts';
+import { getElapsed_s } from '../../core/wording/text.ts';
 import { invokeMusterFunction } from '../aws/functions.ts';
 import { tryCall } from '../base/errors.ts';
 import { logError } from '../base/log.ts';

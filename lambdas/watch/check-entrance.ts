@@ -5,9 +5,9 @@ import {
   omitRateLimited,
 } from '../../core/aws/answer-meaning.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { EntranceAnswer } from '../../core/watch/entrances.ts';
 import { CONCLUSIVE_WAIT_MS, doChecksPass } from '../../core/plan/health/checks.ts';
 import type { EntrancePlace } from '../../core/plan/health/entrance-health.ts';
+import type { EntranceAnswer } from '../../core/watch/entrances.ts';
 import { createLimiter } from '../base/limiter.ts';
 import { type HealthSample, sampleHealth } from '../plan/health-requests.ts';
 

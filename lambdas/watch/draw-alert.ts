@@ -1,12 +1,10 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { findKindTraits } from '../../core/base/kinds.ts';
-import { formatArmedHold } from '../../core/operation/armed.ts';
-import { type Message, quoteText } from '../../core/wording/block-kit.ts';
-import { formatMessageUrl } from '../../core/wording/link.ts';
 import { type LedgerEvent, toEvents } from '../../core/events/events.ts';
+import { formatArmedHold } from '../../core/operation/armed.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import type { ArmedDecision } from '../../core/watch/armed/decide.ts';
+import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
 import {
   type AlertRef,
   findLastAlert,
@@ -15,9 +13,11 @@ import {
   type RecordedMember,
   type WatchedApplication,
 } from '../../core/watch/alert-members.ts';
+import type { ArmedDecision } from '../../core/watch/armed/decide.ts';
 import { describeProgress, type MoveProgress } from '../../core/watch/move-progress.ts';
 import { renderAlert } from '../../core/watch/region-alert.ts';
-import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
+import { type Message, quoteText } from '../../core/wording/block-kit.ts';
+import { formatMessageUrl } from '../../core/wording/link.ts';
 import { logError } from '../base/log.ts';
 import { type Ledger, loadOperation } from '../ledger/ledger.ts';
 import { readLockEntries } from '../ledger/recent-operations.ts';

@@ -1,12 +1,8 @@
 import { toEvents } from '../../core/events/events.ts';
-import { listActiveLocks } from '../../core/ledger/person-locks.ts';
 import { findActiveMute } from '../../core/evidence/mute.ts';
-import {
-  findLostServingRegion,
-  type Maintenance,
-  mayNeededRegionBeLost,
-} from '../../core/watch/muted-outage.ts';
+import { listActiveLocks } from '../../core/ledger/person-locks.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
+import { findLostServingRegion, type Maintenance, mayNeededRegionBeLost } from '../../core/watch/muted-outage.ts';
 import { logError } from '../base/log.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
 import { readLiveRecords } from '../ledger/live-records.ts';

@@ -1,7 +1,7 @@
 import { refuse } from '../../core/base/refusals.ts';
 import { toEvents } from '../../core/events/events.ts';
-import { locateApplication } from '../../core/operation/location.ts';
 import { findActiveMute } from '../../core/evidence/mute.ts';
+import { locateApplication } from '../../core/operation/location.ts';
 import { formatMutedPost, formatMutedReply, formatUnmutedPost } from '../../core/watch/mute-message.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { type CommandHandler, requirePerson } from '../slack/commands/handler.ts';

@@ -2,7 +2,6 @@ import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { listApprovers } from '../../core/base/people.ts';
-import { type Message, quoteText, stripBold } from '../../core/wording/block-kit.ts';
 import type { LedgerEvent } from '../../core/events/events.ts';
 import {
   type AlertRef,
@@ -26,11 +25,8 @@ import {
   type WatchUpdate,
 } from '../../core/watch/notifications.ts';
 import { formatListReply, hasNewApprovers } from '../../core/watch/region-alert.ts';
-import {
-  formatAlertMentions,
-  formatHeadline,
-  renderReplacedAlert,
-} from '../../core/watch/watch-message.ts';
+import { formatAlertMentions, formatHeadline, renderReplacedAlert } from '../../core/watch/watch-message.ts';
+import { type Message, quoteText, stripBold } from '../../core/wording/block-kit.ts';
 import { logError } from '../base/log.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import { findChannelProblem } from '../slack/channel-access.ts';

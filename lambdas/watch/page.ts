@@ -4,11 +4,9 @@ import { findLargestGroup } from '../../core/config/groups.ts';
 import type { LedgerEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { isPageRepeatDue } from '../../core/operation/page-repeat.ts';
-import {
-  explainKnownHold,
-  formatArmedPageWarning,
-  listBlockedMemberLines,
-} from '../../core/watch/armed/known-hold.ts';
+import { isPagedByReconciler } from '../../core/reconciler/waiting-move.ts';
+import { listAvailabilityChanges } from '../../core/steps/report/detected-outage.ts';
+import { explainKnownHold, formatArmedPageWarning, listBlockedMemberLines } from '../../core/watch/armed/known-hold.ts';
 import { findCoveringMute, type Maintenance } from '../../core/watch/muted-outage.ts';
 import {
   type AvailabilityChange,
@@ -24,11 +22,9 @@ import {
   hasPersonDecidedToStay,
 } from '../../core/watch/reaction.ts';
 import { formatGroupPagerLine, formatOutagePagerText } from '../../core/watch/watch-message.ts';
-import { isPagedByReconciler } from '../../core/reconciler/waiting-move.ts';
-import { listAvailabilityChanges } from '../../core/steps/report/detected-outage.ts';
 import { doesSubjectFit, publishPagerMessage } from '../aws/pager.ts';
-import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { loadActiveLocks } from '../flows/person-locks.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import type { WatchTarget } from './watch-target.ts';
 
 /** When a mute stops applying, only a group's page of the last minute makes another needless. */

@@ -1,10 +1,10 @@
 import { withManualAdvice } from '../../core/base/manual-advice.ts';
 import { listApprovers } from '../../core/base/people.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { escapeEntities, formatBold, type Message, section, stripBold } from '../../core/wording/block-kit.ts';
 import { formatMention } from '../../core/reminders/reminder-message.ts';
 import { withPageFailure } from '../../core/slack/messages/page-failure.ts';
 import { formatOnCallMention } from '../../core/slack/messages/state.ts';
+import { escapeEntities, formatBold, type Message, section, stripBold } from '../../core/wording/block-kit.ts';
 import { findPageFailure, publishPagerMessage } from '../aws/pager.ts';
 import { logError } from '../base/log.ts';
 import { connectSlack } from '../slack/connect.ts';

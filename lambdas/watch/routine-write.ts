@@ -1,19 +1,15 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { decideRoutineWrite, findEarlyWriteTarget, isRoutineWriteDue } from '../../core/evidence/routine-write.ts';
+import { mayHaveTwoWriters } from '../../core/evidence/test-write.ts';
 import { findIntendedRegion } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import {
-  decideRoutineWrite,
-  findEarlyWriteTarget,
-  isRoutineWriteDue,
-} from '../../core/evidence/routine-write.ts';
-import { mayHaveTwoWriters } from '../../core/evidence/test-write.ts';
 import { isRegionLost, type Placement } from '../../core/plan/placement/placement.ts';
 import { tryCall } from '../base/errors.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
-import type { Ledger } from '../ledger/ledger.ts';
 import { readCurrentPlacement } from '../evidence/placement-history.ts';
-import { loadOperationsBackTo, loadRecentOperations, readNewestOperationId } from '../ledger/recent-operations.ts';
 import { addWriteWarning, findWriteWarning } from '../evidence/routine-write.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { loadOperationsBackTo, loadRecentOperations, readNewestOperationId } from '../ledger/recent-operations.ts';
 
 export interface WriteTarget {
   readonly ledger: Ledger;

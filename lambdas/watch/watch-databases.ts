@@ -3,13 +3,8 @@ import { getDnsPropagationTime_s } from '../../core/operation/fence/lift.ts';
 import { findIntentHolder } from '../../core/operation/intent.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../core/operation/operation.ts';
 import { isPageRepeatDue } from '../../core/operation/page-repeat.ts';
-import { secondsSince } from '../../core/operation/waiting.ts';
 import { listControllers } from '../../core/operation/reverted-changes.ts';
-import type { WatchEvidence } from '../../core/watch/availability.ts';
-import { findMoveObstacle, mayDataPreventMove } from '../../core/watch/move-obstacle.ts';
-import { findUnfinishedMoveEnd } from '../../core/watch/reaction.ts';
-import { findRecordObstacles, type RecordObstacles } from '../../core/watch/record-obstacles.ts';
-import { getWatchContext } from '../../core/watch/watch-context.ts';
+import { secondsSince } from '../../core/operation/waiting.ts';
 import {
   describeTwoWriters,
   findOldWriterUse,
@@ -20,6 +15,11 @@ import {
 import type { Placement } from '../../core/plan/placement/placement.ts';
 import { formatWayBackLines } from '../../core/slack/messages/choices.ts';
 import { findLastWriter } from '../../core/steps/promote-database/last-writer.ts';
+import type { WatchEvidence } from '../../core/watch/availability.ts';
+import { findMoveObstacle, mayDataPreventMove } from '../../core/watch/move-obstacle.ts';
+import { findUnfinishedMoveEnd } from '../../core/watch/reaction.ts';
+import { findRecordObstacles, type RecordObstacles } from '../../core/watch/record-obstacles.ts';
+import { getWatchContext } from '../../core/watch/watch-context.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCallWithin } from '../base/wait-budget.ts';
 import { getDatabaseClient } from '../data/kinds.ts';

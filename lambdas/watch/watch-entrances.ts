@@ -1,9 +1,17 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import { listEntranceApps, listProbedEntrances } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { quoteText } from '../../core/wording/block-kit.ts';
 import { toEvents } from '../../core/events/events.ts';
 import { listEntranceHealth } from '../../core/evidence/watch-findings.ts';
+import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
+import {
+  ENTRANCE_PLACES,
+  type EntranceHealth,
+  type EntrancePlace,
+  listFailingEntrances,
+} from '../../core/plan/health/entrance-health.ts';
+import { listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';
+import { isOutage, summarizeUsers } from '../../core/plan/placement/users.ts';
 import {
   chooseEntranceNews,
   type EntranceNews,
@@ -15,15 +23,7 @@ import {
 import { type PagedEntrance, toPagerHealth } from '../../core/watch/entrance-pages.ts';
 import { type EntranceAnswers, updateEntrance } from '../../core/watch/entrances.ts';
 import { findCoveringMute } from '../../core/watch/muted-outage.ts';
-import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
-import {
-  ENTRANCE_PLACES,
-  type EntranceHealth,
-  type EntrancePlace,
-  listFailingEntrances,
-} from '../../core/plan/health/entrance-health.ts';
-import { listPossibleUserRegions, type Placement } from '../../core/plan/placement/placement.ts';
-import { isOutage, summarizeUsers } from '../../core/plan/placement/users.ts';
+import { quoteText } from '../../core/wording/block-kit.ts';
 import { findPageFailure } from '../aws/pager.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';

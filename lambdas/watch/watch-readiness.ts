@@ -7,8 +7,8 @@ import {
   type LapseFacts,
 } from '../../core/watch/stale-readiness.ts';
 import { logError } from '../base/log.ts';
-import type { Dependencies } from '../ledger/dependencies.ts';
 import { readLastReadinessRunTime } from '../evidence/readiness-history.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
 import { tryPost } from './raise-alert.ts';
 
 /**

@@ -8,6 +8,9 @@ import {
   listReportedLaggingReplicas,
   REPLICATION_HISTORY_LENGTH,
 } from '../../core/evidence/watch-findings.ts';
+import { orientAppForMove } from '../../core/plan/direction.ts';
+import { isStandbyWriterUsed } from '../../core/plan/placement/standby-use.ts';
+import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
 import { mayMetricsHideLag } from '../../core/watch/failing-home.ts';
 import { getReportedAvailability } from '../../core/watch/notifications.ts';
 import {
@@ -22,9 +25,6 @@ import {
   renderCopyAtHomeMessage,
   renderReplicationMessage,
 } from '../../core/watch/replication-message.ts';
-import { orientAppForMove } from '../../core/plan/direction.ts';
-import { isStandbyWriterUsed } from '../../core/plan/placement/standby-use.ts';
-import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
 import { logError } from '../base/log.ts';
 import { readCurrentPlacement, readPlacements } from '../evidence/placement-history.ts';
 import { connectSlack } from '../slack/connect.ts';

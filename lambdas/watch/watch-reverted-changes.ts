@@ -1,6 +1,7 @@
 import { withManualAdvice } from '../../core/base/manual-advice.ts';
-import { escapeEntities, formatBold } from '../../core/wording/block-kit.ts';
 import type { Mute } from '../../core/evidence/mute.ts';
+import type { Placement } from '../../core/plan/placement/placement.ts';
+import { formatMuteLine } from '../../core/slack/messages/mute.ts';
 import { findCoveringMute } from '../../core/watch/muted-outage.ts';
 import {
   describeLoweredCounts,
@@ -8,8 +9,7 @@ import {
   listLowCounts,
   mayRecordBeSetBack,
 } from '../../core/watch/reverted-changes.ts';
-import type { Placement } from '../../core/plan/placement/placement.ts';
-import { formatMuteLine } from '../../core/slack/messages/mute.ts';
+import { escapeEntities, formatBold } from '../../core/wording/block-kit.ts';
 import { loadMaintenance } from './maintenance.ts';
 import { type AlertProgress, type AlertText, raiseAlert, tryPost } from './raise-alert.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';

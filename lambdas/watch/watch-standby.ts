@@ -2,15 +2,11 @@ import type { Stream } from '../../core/base/streams.ts';
 import { type LedgerEvent, toEvents } from '../../core/events/events.ts';
 import type { RecordedPlacement } from '../../core/evidence/placement-history.ts';
 import { didStandbyFailLastCheck, findOpenStandbyReport } from '../../core/evidence/watch-findings.ts';
-import {
-  assessStandby,
-  omitUnknownWriter,
-  type StandbyAssessment,
-} from '../../core/watch/standby-check.ts';
-import { renderStandbyMessage } from '../../core/watch/standby-message.ts';
 import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
 import { summarizeUsers } from '../../core/plan/placement/users.ts';
+import { assessStandby, omitUnknownWriter, type StandbyAssessment } from '../../core/watch/standby-check.ts';
+import { renderStandbyMessage } from '../../core/watch/standby-message.ts';
 import { logError } from '../base/log.ts';
 import type { ObservationClients } from '../plan/fleet.ts';
 import { observePlacement } from '../plan/observe-placement.ts';

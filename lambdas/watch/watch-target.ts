@@ -2,9 +2,6 @@ import { servesBoth } from '../../core/base/config/serves.ts';
 import { locateApplication } from '../../core/operation/location.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { areUsersPromoted } from '../../core/operation/rotation.ts';
-import type { ArmedPageFacts } from '../../core/watch/armed/known-hold.ts';
-import { MAX_WATCH_SAMPLES } from '../../core/watch/debounce.ts';
-import { getWatchContext, type WatchContext } from '../../core/watch/watch-context.ts';
 import { COUNTED_CHECKS, getChecks } from '../../core/plan/health/checks.ts';
 import { withUsersInBothRegions } from '../../core/plan/placement/both-regions.ts';
 import {
@@ -16,10 +13,13 @@ import {
 } from '../../core/plan/placement/placement.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
-import type { Dependencies } from '../ledger/dependencies.ts';
+import type { ArmedPageFacts } from '../../core/watch/armed/known-hold.ts';
+import { MAX_WATCH_SAMPLES } from '../../core/watch/debounce.ts';
+import { getWatchContext, type WatchContext } from '../../core/watch/watch-context.ts';
 import { readRegionChosenByHand } from '../evidence/placement-history.ts';
-import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { addTestWriteEvenIfLost } from '../evidence/test-write.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import type { ObservationClients } from '../plan/fleet.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
 import type { AlertQueue } from './notify.ts';

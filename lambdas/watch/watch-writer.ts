@@ -1,11 +1,11 @@
 import type { RecordedPlacement } from '../../core/evidence/placement-history.ts';
+import { getWriterRegion } from '../../core/steps/guard.ts';
 import {
   formatMovedWriter,
   isChangingDatabases,
   isWriterMovedByHand,
   type WriterObservation,
 } from '../../core/watch/moved-writer.ts';
-import { getWriterRegion } from '../../core/steps/guard.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { tryPost } from './raise-alert.ts';
 import type { WatchTarget } from './watch-target.ts';

@@ -1,8 +1,9 @@
 import { type LedgerEvent, toEvents } from '../../core/events/events.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import type { RecordedPlacement } from '../../core/evidence/placement-history.ts';
-import type { ArmedPageFacts } from '../../core/watch/armed/known-hold.ts';
+import type { Operation } from '../../core/operation/operation.ts';
+import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
 import { parseAlerts } from '../../core/watch/alerts.ts';
+import type { ArmedPageFacts } from '../../core/watch/armed/known-hold.ts';
 import { MAX_WATCH_SAMPLES, WATCH_SAMPLE_INTERVAL_S } from '../../core/watch/debounce.ts';
 import {
   type ChangeDecision,
@@ -24,10 +25,9 @@ import {
 } from '../../core/watch/notifications.ts';
 import { findSetBackTool } from '../../core/watch/reverted-changes.ts';
 import { markOpenFailback } from '../../core/watch/watch-context.ts';
-import { WATCH_HISTORY_EVENT_COUNT } from '../../core/steps/report/detected-outage.ts';
 import { sleep } from '../base/wait-budget.ts';
-import type { Dependencies } from '../ledger/dependencies.ts';
 import { readPlacements, recordPlacement } from '../evidence/placement-history.ts';
+import type { Dependencies } from '../ledger/dependencies.ts';
 import { createFleetClients, type ObservationClients } from '../plan/fleet.ts';
 import { createRoute53Pacer } from '../plan/route-53-pacer.ts';
 import { addSampleToArmedFacts, prefetchArmedFacts, showArmedDecision, watchArmedHome } from './armed.ts';

@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { formatList, type Message, section } from '../../core/wording/block-kit.ts';
-import { WATCH_SAMPLE_INTERVAL_S } from '../../core/watch/debounce.ts';
-import { formatAlertMentions } from '../../core/watch/watch-message.ts';
 import { COUNTED_CHECKS, doHalfOfChecksPass, getChecks } from '../../core/plan/health/checks.ts';
 import { countUserChecks } from '../../core/plan/health/count-checks.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
 import { isOutage, summarizeUsers } from '../../core/plan/placement/users.ts';
+import { WATCH_SAMPLE_INTERVAL_S } from '../../core/watch/debounce.ts';
+import { formatAlertMentions } from '../../core/watch/watch-message.ts';
+import { formatList, type Message, section } from '../../core/wording/block-kit.ts';
 import { findPageFailure, publishPagerMessage } from '../aws/pager.ts';
 import { logError } from '../base/log.ts';
 import { sleep, tryCallWithin } from '../base/wait-budget.ts';

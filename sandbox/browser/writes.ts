@@ -1,6 +1,6 @@
 import type { StepState } from '../../core/operation/folds/steps.ts';
-import { formatDuration, getStepTitle } from '../../core/wording/text.ts';
 import type { Operation } from '../../core/operation/operation.ts';
+import { formatDuration, getStepTitle } from '../../core/wording/text.ts';
 import { type Html, html } from './html.ts';
 import { say } from './mrkdwn.ts';
 import { type Sample, USERS } from './users.ts';

@@ -1,7 +1,7 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import { getStepRules } from '../../core/base/step-rules.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import { readTruth } from '../explorer/truth/truth.ts';
 import { attendOwnPauses } from '../rehearsal/own-pauses.ts';

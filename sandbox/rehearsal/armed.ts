@@ -1,5 +1,5 @@
-import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/operation/armed.ts';
 import { toEvents } from '../../core/events/events.ts';
+import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/operation/armed.ts';
 import { HOLD_REASONS } from '../../core/watch/armed/decide.ts';
 import type { World } from '../world/world.ts';
 import { findArmedRequest } from './scenarios/armed.ts';

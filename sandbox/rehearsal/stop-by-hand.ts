@@ -1,5 +1,5 @@
-import type { Operation } from '../../core/operation/operation.ts';
 import type { StepId } from '../../core/base/step-rules.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
 

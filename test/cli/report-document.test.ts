@@ -7,9 +7,9 @@ import { buildLostRowsAppendix } from '../../core/report/lost-rows.ts';
 import { buildReport } from '../../core/report/report.ts';
 import type { CliResponse } from '../../core/slack/inbound.ts';
 import { CliResponder } from '../../lambdas/slack/cli-responder.ts';
-import { buildPromote } from '../core/report/lost-rows-promote.ts';
 import { hashText } from '../core/fixture.ts';
 import { endedPromote, OPERATION_ID, TEAM_CONFIG } from '../core/messages-world.ts';
+import { buildPromote } from '../core/report/lost-rows-promote.ts';
 
 /** The command as it is typed; Muster's function URL answers what it is made to. */
 const WHERE = ['--region', 'us-west-2', '--url', 'https://muster.lambda-url.us-west-2.on.aws/'];

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { formatModal, toShownPlan } from '../../client/modal.ts';
-import { section } from '../../core/wording/block-kit.ts';
 import { CONFIRM_MODAL, GROUP_MODAL, REASON_MODAL } from '../../core/slack/inbound.ts';
 import { renderModalView } from '../../core/slack/messages/view.ts';
+import { section } from '../../core/wording/block-kit.ts';
 
 const render = (callbackId: string, metadata = {}) =>
   renderModalView(callbackId, metadata, 'Title', [section('Go?'), section('• *shop:* 1 s')], 'Submit');

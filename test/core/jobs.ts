@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { Operation } from '../../core/operation/operation.ts';
 import type { JobsNote } from '../../core/events/notes.ts';
+import type { Operation } from '../../core/operation/operation.ts';
 import { fenceStepDone, noReturnAt, operationEnded } from '../lambdas/reconciler/operations.ts';
 import { approvedOperation, buildPlanAndFacts, buildTerms, eventAt, getShop, HOME } from './fixture.ts';
 

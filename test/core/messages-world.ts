@@ -1,20 +1,20 @@
 import { createHash } from 'node:crypto';
 import type { Config } from '../../core/base/config/schema.ts';
 import { known, unknown } from '../../core/base/observed.ts';
+import type { StepId } from '../../core/base/step-rules.ts';
 import type { Stream } from '../../core/base/streams.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
-import { createTerms } from '../../core/plan/terms.ts';
-import { createNextEvent, serializeEvent } from '../../core/ledger/chain.ts';
 import type { EventData, LedgerEvent, LedgerRecord, NewEvent, PlanChoice } from '../../core/events/events.ts';
-import { foldOperation, type Operation } from '../../core/operation/operation.ts';
 import type { Report } from '../../core/events/report.ts';
-import type { StepId } from '../../core/base/step-rules.ts';
+import { createNextEvent, serializeEvent } from '../../core/ledger/chain.ts';
+import { foldOperation, type Operation } from '../../core/operation/operation.ts';
 import { planPromote } from '../../core/plan/assessment/assess-plan.ts';
 import { NO_FINDINGS } from '../../core/plan/assessment/watch-findings.ts';
 import { evaluateHomeSamples, type HomePartVerdicts, type Probe } from '../../core/plan/placement/home.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import { hashPlan } from '../../core/plan/plan.ts';
+import { createTerms } from '../../core/plan/terms.ts';
 
 import { abortsOf } from './fixture.ts';
 import { HOMES, homeOf } from './homes.ts';

@@ -1,9 +1,9 @@
 import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { known } from '../../core/base/observed.ts';
-import { hashTerms } from '../../core/plan/terms.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import { planFailback } from '../../core/plan/failback.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
+import { hashTerms } from '../../core/plan/terms.ts';
 import {
   buildTerms,
   buildTopology,

@@ -1,11 +1,11 @@
 import { vi } from 'vitest';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
-import type { GroupRequest } from '../../core/events/group-request.ts';
 import type { EventData, LedgerRecord } from '../../core/events/events.ts';
+import type { GroupRequest } from '../../core/events/group-request.ts';
+import { FEATURE_MESSAGE_HOOKS } from '../../lambdas/functions/message-hooks.ts';
+import { publishGroup } from '../../lambdas/groups/publish.ts';
 import type { Ledger } from '../../lambdas/ledger/ledger.ts';
 import { redrawFindings } from '../../lambdas/report/findings/publish.ts';
-import { publishGroup } from '../../lambdas/groups/publish.ts';
-import { FEATURE_MESSAGE_HOOKS } from '../../lambdas/functions/message-hooks.ts';
 import { publishOperation } from '../../lambdas/slack/notify/publish.ts';
 import type { PublishDependencies, PublishedState } from '../../lambdas/slack/notify/publish-context.ts';
 import type { OperationUpdate } from '../../lambdas/slack/notify/stream-updates.ts';

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { onTestFinished, vi } from 'vitest';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
-import { createTerms } from '../../core/plan/terms.ts';
-import type { GroupRequest } from '../../core/events/group-request.ts';
 import { type EventData, type NewEvent, toEvents } from '../../core/events/events.ts';
-import { foldOperation, type Operation } from '../../core/operation/operation.ts';
+import type { GroupRequest } from '../../core/events/group-request.ts';
 import type { GroupView } from '../../core/groups/view.ts';
+import { foldOperation, type Operation } from '../../core/operation/operation.ts';
 import { hashPlan, type Plan, type PlanFacts } from '../../core/plan/plan.ts';
+import { createTerms } from '../../core/plan/terms.ts';
 import { buildTestConfig, getShop, HOME, hashText, STANDBY, START_TIME } from '../core/fixture.ts';
 import { buildFailbackPlanAndFacts } from '../core/way-home.ts';
 import { createMemoryLedger, ENVIRONMENT } from './memory-ledger.ts';

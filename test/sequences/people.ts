@@ -1,5 +1,5 @@
-import type { ApprovalRound } from '../../core/operation/folds/rounds.ts';
 import type { VoteChoice } from '../../core/events/events.ts';
+import type { ApprovalRound } from '../../core/operation/folds/rounds.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import type { Plan } from '../../core/plan/plan.ts';
 import { castVote } from '../core/fixture.ts';

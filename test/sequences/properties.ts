@@ -1,5 +1,5 @@
-import { isApprovedByMuster } from '../../core/operation/armed.ts';
 import { canOfferAbort } from '../../core/approvals/open-choices.ts';
+import { isApprovedByMuster } from '../../core/operation/armed.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { PAGE_REPEAT_MINUTES } from '../../core/operation/page-repeat.ts';
 import { doesDeclineReplan } from '../../core/operation/stopped-call.ts';

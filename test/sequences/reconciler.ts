@@ -1,8 +1,8 @@
 import { getLastHomeVerdict } from '../../core/operation/folds/lost-region.ts';
 import { isFencing } from '../../core/operation/intent.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import { isAwaitingResumption } from '../../core/runner/resume.ts';
 import { getCurrentUserObservation } from '../../core/operation/users.ts';
+import { isAwaitingResumption } from '../../core/runner/resume.ts';
 import { HOME } from '../core/fixture.ts';
 import { getNow_ms, readOperation, record, STREAMS } from './ledger.ts';
 import { observeFenceState, observeUsers } from './observations.ts';

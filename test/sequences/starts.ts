@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { createTerms } from '../../core/plan/terms.ts';
 import type { EventData } from '../../core/events/events.ts';
+import { createTerms } from '../../core/plan/terms.ts';
 import { withReplica } from '../../sandbox/world/databases.ts';
 import { buildPlanAndFacts, buildTestConfig, castVote, getShop, listRequestEvents, timeAt } from '../core/fixture.ts';
 import { record } from './ledger.ts';

@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { postponeProof, type Reason } from '../../events/verdict.ts';
+import { locateApplication } from '../../operation/location.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { isRegionLost, type Placement } from '../../plan/placement/placement.ts';
 import { isOutage, summarizeUsers } from '../../plan/placement/users.ts';
 import { formatRequestCommand } from '../../plan/requests.ts';
-import { locateApplication } from '../../operation/location.ts';
-import type { Operation } from '../../operation/operation.ts';
-import { postponeProof, type Reason } from '../../events/verdict.ts';
 
 export const BACK_BY_HAND_TEXT = 'it is back home without a failback';
 

@@ -3,10 +3,10 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { mayMove } from '../../base/mode.ts';
 import { isFindingOfKind } from '../../checks/finding-ids.ts';
 import { hasTables } from '../../data/stores.ts';
-import { areWritesUntried } from '../../plan/untried-writes.ts';
 import type { ReadinessFinding } from '../../events/readiness.ts';
-import { isRiskAccepted } from './accepted-risks.ts';
 import type { Reason } from '../../events/verdict.ts';
+import { areWritesUntried } from '../../plan/untried-writes.ts';
+import { isRiskAccepted } from './accepted-risks.ts';
 
 const BLIND_SPOT = { source: 'unseen', verdict: 'unknown', isBlindSpot: true } as const;
 

@@ -2,11 +2,11 @@ import { canReceiveHeaders } from '../../aws/secret-headers.ts';
 import { findFurtherEntranceOfUrl, listProbedEntrances } from '../../base/config/entrances.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { quoteIfNeeded } from '../../base/shell.ts';
+import type { StepId } from '../../base/step-rules.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
+import type { Lookup } from '../../events/verdict.ts';
 import { isStandbyEmpty } from '../../plan/capacity/idle-services.ts';
 import { toDrillUrl } from '../../plan/drill.ts';
-import type { StepId } from '../../base/step-rules.ts';
-import type { Lookup } from '../../events/verdict.ts';
 import { listColdServices } from './standby-health.ts';
 
 /** A check of a drill that has failed. The ledger stores no advice, so old failures get today's. */

@@ -1,14 +1,14 @@
 import { START_WITHOUT_WRITER_FIX } from '../../aws/capacity.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { mayDrill, mayMove } from '../../base/mode.ts';
+import type { DrillResults, StandbyHealth } from '../../events/standby-evidence.ts';
+import type { Reason } from '../../events/verdict.ts';
 import { isServedOnlyByWorkers } from '../../plan/capacity/capacity-calls.ts';
-import { doDrillFailuresCount } from '../drill-results.ts';
 import { quoteFix } from '../../wording/block-kit.ts';
 import { capitalize } from '../../wording/text.ts';
-import type { DrillResults, StandbyHealth } from '../../events/standby-evidence.ts';
+import { doDrillFailuresCount } from '../drill-results.ts';
 import { adviseRepair, type FailedCheck } from './drill-advice.ts';
 import { formatLookup } from './format.ts';
-import type { Reason } from '../../events/verdict.ts';
 import { listColdServices } from './standby-health.ts';
 
 /** Returns the failures of drills that no later drill has cleared. */

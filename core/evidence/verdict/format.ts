@@ -1,10 +1,16 @@
 import { type HasMode, mayMove } from '../../base/mode.ts';
+import { PARTIAL_FAILURE_TEXT } from '../../events/readiness.ts';
+import {
+  formatApplicationRepair,
+  isAboutProof,
+  isPartlyReady,
+  type Lookup,
+  type Verdict,
+} from '../../events/verdict.ts';
 import { CLOSED_TEXT } from '../../plan/health/closed.ts';
 import { escapeEntities, escapeInline, quoteFix, quoteText } from '../../wording/block-kit.ts';
 import { capitalize } from '../../wording/text.ts';
-import { PARTIAL_FAILURE_TEXT } from '../../events/readiness.ts';
 import { ACCEPTED_TEXT } from './accepted-risks.ts';
-import { formatApplicationRepair, isAboutProof, isPartlyReady, type Lookup, type Verdict } from '../../events/verdict.ts';
 
 export const ANSWER_LABELS = { ready: 'ready', 'not-ready': 'NOT READY', unknown: 'UNKNOWN' } as const;
 

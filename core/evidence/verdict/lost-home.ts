@@ -1,8 +1,8 @@
 import { getNewestLag_ms, getProvenLag } from '../../aws/topology.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { Reason } from '../../events/verdict.ts';
 import { getReplicationLag, MAX_METRIC_AGE_S } from '../../plan/loss.ts';
 import type { Topology } from '../../plan/placement/topology.ts';
-import type { Reason } from '../../events/verdict.ts';
 
 /** A problem that matters only if home is lost. While home responds, a promote still works. */
 interface Judgement extends Pick<Reason, 'what' | 'fix'> {

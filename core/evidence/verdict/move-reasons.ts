@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getStepRules } from '../../base/step-rules.ts';
+import type { DrillResults, MoveFailure } from '../../events/standby-evidence.ts';
+import type { Lookup, Reason } from '../../events/verdict.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { doDrillFailuresCount } from '../drill-results.ts';
 import { canDrillShow, listMoveFailures, listRequiredStarts } from '../move-failures.ts';
-import { getStepRules } from '../../base/step-rules.ts';
-import type { DrillResults, MoveFailure } from '../../events/standby-evidence.ts';
 import { adviseRepair } from './drill-advice.ts';
-import type { Lookup, Reason } from '../../events/verdict.ts';
 import { listColdServices } from './standby-health.ts';
 
 const LIVE_DRILL_ADVICE =

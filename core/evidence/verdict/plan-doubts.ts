@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { isNotFound } from '../../base/observed.ts';
+import type { Reason } from '../../events/verdict.ts';
 import { assessMove } from '../../plan/assessment/assess-move.ts';
 import { listLikelyNeeds, listNeeds } from '../../plan/assessment/needs.ts';
 import { findPartedRegion } from '../../plan/placement/old-writer.ts';
@@ -7,7 +8,6 @@ import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/pla
 import { areUsersDown } from '../../plan/placement/user-state.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import type { PlanResult } from '../../plan/plan.ts';
-import type { Reason } from '../../events/verdict.ts';
 
 /**
  * Returns the signs that an application's own status would say "NOT ready". That status plans a promote and compares

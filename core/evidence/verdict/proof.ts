@@ -1,10 +1,10 @@
 import { hasSharedAddresses, isReservedGatewayPath } from '../../aws/alias.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { getElapsed_s } from '../../wording/text.ts';
 import type { DrillResults, StandbyHealth } from '../../events/standby-evidence.ts';
+import type { Reason } from '../../events/verdict.ts';
+import { getElapsed_s } from '../../wording/text.ts';
 import { isRiskAccepted } from './accepted-risks.ts';
 import { adviseDrill } from './drill-reasons.ts';
-import type { Reason } from '../../events/verdict.ts';
 
 /** A year and some slack, so that a team with yearly drills stays ready. Reminders ask for drills much sooner. */
 const PROOF_LASTS_DAYS = 400;

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { StandbyHealth } from '../../events/standby-evidence.ts';
 import type { EarlierEvidence } from '../../plan/assessment/assessment.ts';
 import { isServedOnlyByWorkers, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { isStandbyEmpty, listLoadBalancedServices } from '../../plan/capacity/idle-services.ts';
@@ -6,7 +7,6 @@ import { isClosed } from '../../plan/health/closed.ts';
 import { areUsersServedPastBothDoors } from '../../plan/health/count-checks.ts';
 import { doesRegionPass } from '../../plan/health/missed-probe.ts';
 import { getApplicationAnswer, isRegionLost, type Placement } from '../../plan/placement/placement.ts';
-import type { StandbyHealth } from '../../events/standby-evidence.ts';
 import { judgeHealthPage } from './standby.ts';
 
 /** Returns the names of the services that may take requests, idle at zero tasks, and are not seen to run one. */

@@ -4,6 +4,9 @@ import { mayDrill } from '../../base/mode.ts';
 import { isDenied, isNotFound, lacksResources } from '../../base/observed.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { formatDatabaseRepair } from '../../data/failed-database.ts';
+import { formatApplicationRepair, type Reason, type VerdictPart } from '../../events/verdict.ts';
+import { findIntendedRegion } from '../../operation/intent.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { assessMove, findRegionDatabaseFailure } from '../../plan/assessment/assess-move.ts';
 import type { EarlierEvidence } from '../../plan/assessment/assessment.ts';
 import { formatLagReport, type WatchFindings } from '../../plan/assessment/watch-findings.ts';
@@ -29,9 +32,6 @@ import {
   type Placement,
 } from '../../plan/placement/placement.ts';
 import { formatUtc } from '../../wording/text.ts';
-import { findIntendedRegion } from '../../operation/intent.ts';
-import type { Operation } from '../../operation/operation.ts';
-import { formatApplicationRepair, type Reason, type VerdictPart } from '../../events/verdict.ts';
 
 /** Returns the services that the standby lacks, and the regions in which AWS denies Muster's calls. */
 export function judgeResources(app: ApplicationConfig, placement: Placement): readonly VerdictPart[] {

@@ -6,19 +6,7 @@ import { formatCount } from '../../base/units.ts';
 import { isCausedByHome } from '../../checks/finding-ids.ts';
 import { formatCommonCause } from '../../checks/unanswered.ts';
 import { listStoresOfKind } from '../../data/stores.ts';
-import type { EarlierEvidence } from '../../plan/assessment/assessment.ts';
-import { NO_FINDINGS, type WatchFindings } from '../../plan/assessment/watch-findings.ts';
-import { isServerless, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
-import { isRegionLost, type Placement } from '../../plan/placement/placement.ts';
-import { isOutage, summarizeUsers } from '../../plan/placement/users.ts';
-import type { PlanResult } from '../../plan/plan.ts';
-import { getTrafficRules } from '../../traffic/kinds.ts';
-import { NO_DRILL_RESULTS } from '../drill-results.ts';
-import { formatList } from '../../wording/block-kit.ts';
-import { formatUtc, getElapsed_s } from '../../wording/text.ts';
 import type { EventData } from '../../events/events.ts';
-import { locateApplication } from '../../operation/location.ts';
-import { findApprovedRound, type Operation } from '../../operation/operation.ts';
 import {
   listStandbyFindings,
   type Readiness,
@@ -26,6 +14,26 @@ import {
   withoutReplicationFindings,
 } from '../../events/readiness.ts';
 import type { DrillResults, StandbyHealth } from '../../events/standby-evidence.ts';
+import {
+  formatApplicationRepair,
+  joinVerdict,
+  postponeProof,
+  type Reason,
+  type Verdict,
+  type VerdictPart,
+} from '../../events/verdict.ts';
+import { locateApplication } from '../../operation/location.ts';
+import { findApprovedRound, type Operation } from '../../operation/operation.ts';
+import type { EarlierEvidence } from '../../plan/assessment/assessment.ts';
+import { NO_FINDINGS, type WatchFindings } from '../../plan/assessment/watch-findings.ts';
+import { isServerless, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { isRegionLost, type Placement } from '../../plan/placement/placement.ts';
+import { isOutage, summarizeUsers } from '../../plan/placement/users.ts';
+import type { PlanResult } from '../../plan/plan.ts';
+import { getTrafficRules } from '../../traffic/kinds.ts';
+import { formatList } from '../../wording/block-kit.ts';
+import { formatUtc, getElapsed_s } from '../../wording/text.ts';
+import { NO_DRILL_RESULTS } from '../drill-results.ts';
 import { isPlacementCurrent, type RecordedPlacement } from '../placement-history.ts';
 import type { WatchFailure } from '../watch-outcome.ts';
 import { listAcceptedRisks } from './accepted-risks.ts';
@@ -36,14 +44,6 @@ import { COLD_STANDBY_TEXT } from './format.ts';
 import { listMoveReasons } from './move-reasons.ts';
 import { listPlanDoubts } from './plan-doubts.ts';
 import { requireServingStandby } from './proof.ts';
-import {
-  formatApplicationRepair,
-  joinVerdict,
-  postponeProof,
-  type Reason,
-  type Verdict,
-  type VerdictPart,
-} from '../../events/verdict.ts';
 import { evaluateEntrances, judgeDatabaseState, judgeReplicas, judgeResources, judgeSeparation } from './standby.ts';
 import { evaluateStandbyHealth, hasColdTargets, listColdServices } from './standby-health.ts';
 

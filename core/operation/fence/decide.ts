@@ -5,8 +5,6 @@ import { hasUnfencedEntrance } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import { formatCountNouns, getComputeRules } from '../../compute/kinds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
-import { isWorkerService, listServicesToFence } from '../../plan/capacity/capacity-calls.ts';
-import type { Plan } from '../../plan/plan.ts';
 import {
   type CallResult,
   type FenceObservation,
@@ -14,6 +12,8 @@ import {
   LISTENER_CLOSED,
   LISTENER_OPEN,
 } from '../../events/fence.ts';
+import { isWorkerService, listServicesToFence } from '../../plan/capacity/capacity-calls.ts';
+import type { Plan } from '../../plan/plan.ts';
 
 /**
  * The parts of the fence, in the order in which Muster applies them. Blocking users comes first, because it ends their

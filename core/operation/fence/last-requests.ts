@@ -1,6 +1,6 @@
 import type { Operation } from '../operation.ts';
-import { secondsSince } from '../waiting.ts';
 import { listAllActs } from '../undo.ts';
+import { secondsSince } from '../waiting.ts';
 
 /** The time for requests that began before a stop. Neither Lambda nor a closed listener shows them. */
 export const LAST_REQUEST_S = 10;

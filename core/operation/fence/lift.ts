@@ -1,8 +1,8 @@
 import type { GlobalClusterMembership } from '../../aws/topology.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getTrafficTtl_s } from '../../base/config/traffic-zone.ts';
-import type { Operation } from '../operation.ts';
 import type { FenceLiftCause } from '../../events/fence.ts';
+import type { Operation } from '../operation.ts';
 
 /** Why a fence ends. If `restores` is true, Muster also restores home's previous settings. */
 export interface FenceLift {

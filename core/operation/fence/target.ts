@@ -1,7 +1,7 @@
+import type { FenceObservation } from '../../events/fence.ts';
 import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { stopsBothRegions } from '../../plan/switches.ts';
 import { decideFence, type FenceDecision, type FenceScope } from './decide.ts';
-import type { FenceObservation } from '../../events/fence.ts';
 
 /** Returns what to stop in the target region, or undefined if the move stops only the source region. */
 export function findTargetFenceScope({ app, parts, plan }: FenceScope): FenceScope | undefined {

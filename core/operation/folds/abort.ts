@@ -1,6 +1,6 @@
 import { type Act, isSameAct } from '../../aws/acts.ts';
-import type { LedgerEvent, VoteChoice } from '../../events/events.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import type { LedgerEvent, VoteChoice } from '../../events/events.ts';
 
 declare module '../../events/events.ts' {
   interface EventData {

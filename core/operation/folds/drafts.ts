@@ -1,5 +1,5 @@
-import { isMove } from '../../plan/plan.ts';
 import type { LedgerEvent, PlanChoice } from '../../events/events.ts';
+import { isMove } from '../../plan/plan.ts';
 import type { Terms } from '../../plan/terms.ts';
 
 /** The dialog option that starts no operation. It is the default if Muster advises against moving. */

@@ -1,6 +1,6 @@
-import type { HomeVerdict } from '../../plan/placement/home.ts';
-import { isFenceConfirmed } from '../../events/fence.ts';
 import type { EventData, LedgerEvent } from '../../events/events.ts';
+import { isFenceConfirmed } from '../../events/fence.ts';
+import type { HomeVerdict } from '../../plan/placement/home.ts';
 
 type TimestampedEventData<T extends keyof EventData> = EventData[T] & { readonly at: string };
 

@@ -1,7 +1,7 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import type { Plan } from '../../plan/plan.ts';
-import type { LedgerEvent } from '../../events/events.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import type { LedgerEvent } from '../../events/events.ts';
+import type { Plan } from '../../plan/plan.ts';
 import type { StepState } from './steps.ts';
 
 declare module '../../events/events.ts' {

@@ -1,6 +1,6 @@
+import type { LedgerEvent } from '../../events/events.ts';
 import type { HomeVerdict } from '../../plan/placement/home.ts';
 import type { PlanWithFacts } from '../../plan/plan.ts';
-import type { LedgerEvent } from '../../events/events.ts';
 import type { HomeHistory } from './home.ts';
 import type { ApprovalRound } from './rounds.ts';
 

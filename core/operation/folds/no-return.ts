@@ -1,6 +1,6 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import type { Plan } from '../../plan/plan.ts';
 import type { EventData } from '../../events/events.ts';
+import type { Plan } from '../../plan/plan.ts';
 import type { NoReturn } from './abort.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { LedgerEvent } from '../../events/events.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import type { LedgerEvent } from '../../events/events.ts';
 
 declare module '../../events/events.ts' {
   interface EventData {

@@ -1,9 +1,9 @@
-import { readDraft } from './drafts.ts';
-import type { Terms } from '../../plan/terms.ts';
-import type { GroupRequest } from '../../events/group-request.ts';
 import type { LedgerEvent, LockOverride, PersonLock, PlanChoice } from '../../events/events.ts';
+import type { GroupRequest } from '../../events/group-request.ts';
 import type { ReadinessNotice } from '../../events/readiness.ts';
 import type { Verdict } from '../../events/verdict.ts';
+import type { Terms } from '../../plan/terms.ts';
+import { readDraft } from './drafts.ts';
 
 /** Who asked for the operation, for which plan, and by which rules. */
 export interface OperationRequest {

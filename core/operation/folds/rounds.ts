@@ -1,9 +1,9 @@
+import type { StepId } from '../../base/step-rules.ts';
+import type { LedgerEvent, VoteChoice } from '../../events/events.ts';
 import type { Intent } from '../../plan/intent.ts';
 import { addSeconds } from '../../plan/loss.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from './extension.ts';
-import type { LedgerEvent, VoteChoice } from '../../events/events.ts';
-import type { StepId } from '../../base/step-rules.ts';
 
 export interface Vote {
   readonly identity: string;

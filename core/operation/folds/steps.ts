@@ -1,8 +1,8 @@
 import { isSameAct } from '../../aws/acts.ts';
-import type { EventData, LedgerEvent, StepOutcome } from '../../events/events.ts';
-import { forgetMoveRefusal, markActAccepted, markActRefused, type RecordedAct } from './recorded-acts.ts';
 import { getStepRules, type StepId } from '../../base/step-rules.ts';
+import type { EventData, LedgerEvent, StepOutcome } from '../../events/events.ts';
 import { findPauseCause, PAUSE_RULES, type Pause, type PauseEvidence } from './pauses.ts';
+import { forgetMoveRefusal, markActAccepted, markActRefused, type RecordedAct } from './recorded-acts.ts';
 
 export interface StepState {
   readonly step: StepId;

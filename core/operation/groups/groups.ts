@@ -1,9 +1,9 @@
 import { getMoveRules } from '../../data/kinds.ts';
+import { getCommandTarget, isWaveRequest } from '../../events/group-request.ts';
 import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import { findLastEntranceCheck, isRescueMove } from '../entrances.ts';
 import type { ApprovalRound } from '../folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../operation.ts';
-import { getCommandTarget, isWaveRequest } from '../../events/group-request.ts';
 import { findWaveStage } from './wave-stages.ts';
 
 /** Returns the applications that must serve users before this operation moves its own. */

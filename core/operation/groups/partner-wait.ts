@@ -1,7 +1,7 @@
-import { needsStopConfirmed } from '../../data/kinds.ts';
-import { findApprovedRound, type Operation } from '../operation.ts';
-import type { Note } from '../../events/notes.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import { needsStopConfirmed } from '../../data/kinds.ts';
+import type { Note } from '../../events/notes.ts';
+import { findApprovedRound, type Operation } from '../operation.ts';
 import { findFirstUserStoppingAct } from '../users.ts';
 
 export type PartnerWait = Extract<Note, { kind: 'partner-awaited' }>;

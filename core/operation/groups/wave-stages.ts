@@ -1,8 +1,8 @@
 import { getRebuild } from '../../data/rebuild.ts';
+import { isWaveRequest } from '../../events/group-request.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { ApprovalRound } from '../folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../operation.ts';
-import { isWaveRequest } from '../../events/group-request.ts';
 
 /** The two approvals that the failbacks of a wave share, in their order. */
 export const WAVE_STAGES = ['prepare', 'move'] as const;

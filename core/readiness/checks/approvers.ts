@@ -4,8 +4,8 @@ import { type Identity, listApprovers } from '../../base/people.ts';
 import { formatCount } from '../../base/units.ts';
 import { canStillVote, isOutsideGroup, listRealAccounts, type Voters } from '../../base/voters.ts';
 import { markNotChecked, PASS, type ReadinessCheck } from '../../checks/check.ts';
-import { getElapsed_s } from '../../wording/text.ts';
 import type { ReadinessFinding } from '../../events/readiness.ts';
+import { getElapsed_s } from '../../wording/text.ts';
 
 type Problem = Pick<ReadinessFinding, 'verdict' | 'id' | 'what' | 'fix'>;
 

@@ -10,14 +10,7 @@ import {
   pass,
   type ReadinessCheck,
 } from '../../checks/check.ts';
-import {
-  comparePairs,
-  listIf,
-  type Pairs,
-  type Property,
-  type Resource,
-  type Trait,
-} from '../../checks/comparison.ts';
+import { comparePairs, listIf, type Pairs, type Property, type Resource, type Trait } from '../../checks/comparison.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
 import type { DatabaseSettings, ParameterGroup } from '../../data/database-settings.ts';
 import { IAM_SIGN_IN } from '../../data/iam-sign-in.ts';

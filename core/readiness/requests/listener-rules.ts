@@ -1,10 +1,4 @@
-import {
-  type CheckContext,
-  type CheckOutcome,
-  markNotChecked,
-  PASS,
-  type ReadinessCheck,
-} from '../../checks/check.ts';
+import { type CheckContext, type CheckOutcome, markNotChecked, PASS, type ReadinessCheck } from '../../checks/check.ts';
 import { hasOwnMoveCode } from '../../drivers/switches.ts';
 import { readCertifiedNames } from '../listener-certificates.ts';
 import { checkRequestGaps, type ListenerDirection, markUnread, type RejectHost, type RequestGap } from './gaps.ts';

@@ -1,16 +1,16 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
+import { getStepRules, isStepId, type StepId } from '../../base/step-rules.ts';
+import { listLastingTasks } from '../../flows/follow-ups.ts';
+import type { IndexEntry, LastingTask, OperationIndex } from '../../ledger/operation-index.ts';
 import { RETRY_WINDOW_HOURS } from '../../operation/adjustment-due.ts';
-import { getApprovedAppOr } from '../../plan/terms.ts';
 import { hasReachedGoal } from '../../operation/goal-state.ts';
 import { hasOpenedKeptDatabase, isFencing, mayHaveMovedApplication } from '../../operation/intent.ts';
-import type { IndexEntry, LastingTask, OperationIndex } from '../../ledger/operation-index.ts';
 import { findApprovedRound, type Operation } from '../../operation/operation.ts';
 import { findDialsOfRotation, hasSetRotation } from '../../operation/rotation.ts';
-import { getStepRules, isStepId, type StepId } from '../../base/step-rules.ts';
 import { isHomeBackToNormal, planRollback } from '../../operation/undo.ts';
-import { listLastingTasks } from '../../flows/follow-ups.ts';
 import { isMove } from '../../plan/plan.ts';
+import { getApprovedAppOr } from '../../plan/terms.ts';
 import { isSuccessfulPractice } from '../../reminders/open-issues.ts';
 
 export interface IndexCandidate extends IndexEntry {

@@ -1,7 +1,25 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
+import type { StepId } from '../../base/step-rules.ts';
+import { listDrillChecks } from '../../flows/drill-checks.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../../operation/drill-growth.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { isMove, isMoveFromHome } from '../../plan/plan.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { getManualStep, listHomeFenceCommands } from '../../runbook/commands.ts';
+import {
+  formatConsoleLinks,
+  listDatabaseLinks,
+  listServiceLinks,
+  listSnapshotLinks,
+  listTrafficLinks,
+} from '../../slack/messages/console-links.ts';
+import { listToDos } from '../../slack/messages/end-to-dos.ts';
+import type { ToDo } from '../../slack/messages/left-to-do.ts';
+import { formatEndedLines, formatResultLines, type OperationEnd } from '../../slack/messages/root-ended.ts';
+import { formatShortTitle, formatStateLabel } from '../../slack/messages/root-headline.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
+import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import {
   type Block,
   context,
@@ -16,25 +34,7 @@ import {
   section,
 } from '../../wording/block-kit.ts';
 import { formatSlackDateTime, prefixIfDrill, quoteStepTitle } from '../../wording/text.ts';
-import type { Operation } from '../../operation/operation.ts';
-import type { StepId } from '../../base/step-rules.ts';
-import { listDrillChecks } from '../../flows/drill-checks.ts';
-import { isMove, isMoveFromHome } from '../../plan/plan.ts';
-import {
-  formatConsoleLinks,
-  listDatabaseLinks,
-  listServiceLinks,
-  listSnapshotLinks,
-  listTrafficLinks,
-} from '../../slack/messages/console-links.ts';
-import { listToDos } from '../../slack/messages/end-to-dos.ts';
-import type { ToDo } from '../../slack/messages/left-to-do.ts';
-import { formatEndedLines, formatResultLines, type OperationEnd } from '../../slack/messages/root-ended.ts';
-import { formatShortTitle, formatStateLabel } from '../../slack/messages/root-headline.ts';
-import { renderModalView } from '../../slack/messages/view.ts';
-import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { LOST_ROWS_TITLE, listLostRowsInstructions } from '../lost-rows.ts';
-import { getManualStep, listHomeFenceCommands } from '../../runbook/commands.ts';
 import { explainFollowUp } from './explanations.ts';
 
 interface DetailsView {

@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { getStepTitle } from '../../wording/text.ts';
-import type { Operation } from '../../operation/operation.ts';
 import { listDrillChecks } from '../../flows/drill-checks.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
+import { getStepTitle } from '../../wording/text.ts';
 import { evaluateCriteria } from '../criteria.ts';
 import type { FindingEvents } from './events.ts';
 

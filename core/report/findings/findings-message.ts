@@ -1,5 +1,9 @@
 import { addDays, type Day } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { renderMultilineInput } from '../../slack/messages/inputs.ts';
+import { formatPersonName } from '../../slack/messages/state.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
 import {
   actions,
   type Block,
@@ -14,10 +18,6 @@ import {
 } from '../../wording/block-kit.ts';
 import { toMessage } from '../../wording/message.ts';
 import { formatSlackDateTime, prefixIfDrill } from '../../wording/text.ts';
-import type { Operation } from '../../operation/operation.ts';
-import { renderMultilineInput } from '../../slack/messages/inputs.ts';
-import { formatPersonName } from '../../slack/messages/state.ts';
-import { renderModalView } from '../../slack/messages/view.ts';
 import { type Finding, filterOpenFindings } from './fold.ts';
 
 /** The actions on findings. Each has a button that opens its dialog: `modal:finding-close`. */

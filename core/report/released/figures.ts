@@ -1,12 +1,12 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { StoreLoss } from '../../data/store.ts';
-import { formatList, quoteForReport } from '../../wording/block-kit.ts';
-import { formatDuration, formatSlackDateTime, formatUtc } from '../../wording/text.ts';
-import type { Operation } from '../../operation/operation.ts';
 import type { Report } from '../../events/report.ts';
 import { getTotalOutage_s } from '../../events/report.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
+import { formatList, quoteForReport } from '../../wording/block-kit.ts';
+import { formatDuration, formatSlackDateTime, formatUtc } from '../../wording/text.ts';
 import type { PastRunMetrics, ReportCriterion } from '../criteria.ts';
 import { stripMrkdwn } from '../strip-mrkdwn.ts';
 import { hasOwnMethodTitle } from './titles.ts';

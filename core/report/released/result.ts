@@ -1,11 +1,11 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { shortenKeepingCause, truncateAtWord } from '../../base/shorten.ts';
-import { quoteForReport, quoteText } from '../../wording/block-kit.ts';
-import { formatSlackDateTime, formatUtcTime } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { getCurrentUserObservation } from '../../operation/users.ts';
 import { isWriterBackInOldRegion } from '../../operation/writer-reversal.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
+import { quoteForReport, quoteText } from '../../wording/block-kit.ts';
+import { formatSlackDateTime, formatUtcTime } from '../../wording/text.ts';
 import type { OperationReport } from '../content.ts';
 import { stripMrkdwn } from '../strip-mrkdwn.ts';
 import { formatAct, formatFailedAdjustment } from './acts.ts';

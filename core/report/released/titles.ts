@@ -1,9 +1,9 @@
-import { getMoveRules } from '../../data/kinds.ts';
-import type { HasTerms } from '../../plan/terms.ts';
 import { getStepRules, type StepId } from '../../base/step-rules.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isMove, type Plan } from '../../plan/plan.ts';
+import type { HasTerms } from '../../plan/terms.ts';
 
 // Frozen: the hashes of stored reports cover these words (report.ts).
 

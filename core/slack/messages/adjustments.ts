@@ -1,8 +1,8 @@
 import { type Adjustments, type FailedAdjustment, isKept } from '../../aws/changes.ts';
-import { quoteText } from '../../wording/block-kit.ts';
-import { formatAdjustment, formatFailedAdjustment, formatResource } from '../../wording/resources.ts';
 import type { EventData } from '../../events/events.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatAdjustment, formatFailedAdjustment, formatResource } from '../../wording/resources.ts';
 
 export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => why.code === 'in-use';
 

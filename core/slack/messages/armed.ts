@@ -1,6 +1,6 @@
 import { findOpenVetoWindow } from '../../operation/armed.ts';
-import { formatSlackTimeWithSeconds } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
+import { formatSlackTimeWithSeconds } from '../../wording/text.ts';
 
 /** Returns when Muster moves by itself, or undefined outside a veto window. */
 export function formatArmedMoveAnnouncement(operation: Operation): string | undefined {

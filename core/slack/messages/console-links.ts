@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
-import type { StepState } from '../../operation/folds/steps.ts';
-import { quoteText } from '../../wording/block-kit.ts';
-import type { Operation } from '../../operation/operation.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import type { StepState } from '../../operation/folds/steps.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { quoteText } from '../../wording/block-kit.ts';
 
 /** A link to a resource in the AWS console. AWS does not document these URLs (docs/internals/aws-checks.md). */
 interface ConsoleLink {

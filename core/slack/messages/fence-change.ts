@@ -1,8 +1,8 @@
+import type { LedgerEvent } from '../../events/events.ts';
 import type { FenceState } from '../../events/fence.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { formatActOfPlan } from '../../wording/acts.ts';
 import { quoteText } from '../../wording/block-kit.ts';
-import type { LedgerEvent } from '../../events/events.ts';
-import type { Operation } from '../../operation/operation.ts';
 import { formatFenceWayOut, formatMoveBack, WORKER_WAY_OUT } from './way-out.ts';
 
 type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;

@@ -1,9 +1,9 @@
 import { isLagUndocumented } from '../../aws/topology.ts';
-import { quoteText } from '../../wording/block-kit.ts';
-import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../wording/text.ts';
 import type { JudgedUsers } from '../../plan/assessment/watch-findings.ts';
 import type { HomePart, HomePartObservation } from '../../plan/placement/home.ts';
 import type { PlanFacts } from '../../plan/plan.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../wording/text.ts';
 
 const PART_LABELS = {
   frontDoor: 'users',

@@ -1,7 +1,7 @@
 import { MAX_REASON_LENGTH } from '../../base/reason-length.ts';
 import { truncateText } from '../../base/shorten.ts';
-import { type Block, plainText, SLACK_LIMITS, type TextInput } from '../../wording/block-kit.ts';
 import type { TypedConfirmation } from '../../plan/approval.ts';
+import { type Block, plainText, SLACK_LIMITS, type TextInput } from '../../wording/block-kit.ts';
 
 /** An input of a dialog. Each one is a separate block, and the block's id identifies its value. */
 const renderInputBlock = (block_id: string, label: string, element: TextInput): Block => ({

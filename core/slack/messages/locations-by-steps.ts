@@ -1,12 +1,12 @@
 import { isWriterMove } from '../../data/kinds.ts';
 import { listUnverifiedEntrances } from '../../operation/entrances.ts';
-import { formatAct } from '../../wording/acts.ts';
-import { quoteText } from '../../wording/block-kit.ts';
-import { formatUtcTime } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { isWriterBackInOldRegion } from '../../operation/writer-reversal.ts';
 import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
+import { formatAct } from '../../wording/acts.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatUtcTime } from '../../wording/text.ts';
 
 // Where the steps of an operation last found the writer and the users.
 

@@ -1,8 +1,8 @@
 import type { Config } from '../../base/config/schema.ts';
 import { formatNamesById } from '../../base/people.ts';
-import { formatList, quotePerson } from '../../wording/block-kit.ts';
 import type { PersonLock } from '../../events/events.ts';
 import type { Operation } from '../../operation/operation.ts';
+import { formatList, quotePerson } from '../../wording/block-kit.ts';
 import { sanitizeWord } from '../command-arguments.ts';
 import { formatLockLines } from './locks.ts';
 import { formatPersonName } from './state.ts';

@@ -1,8 +1,8 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import type { Operation } from '../../operation/operation.ts';
 import type { StepId } from '../../base/step-rules.ts';
 import { listDrillChecks } from '../../flows/drill-checks.ts';
 import { listSteps } from '../../flows/registry.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { listApplicableSteps } from './progress.ts';
 import { findOpenApproval, type Phase } from './state.ts';
 

@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
-import { formatSlackTime } from '../../wording/text.ts';
 import type { Mute } from '../../evidence/mute.ts';
+import { formatSlackTime } from '../../wording/text.ts';
 import { formatShortReason } from './locks.ts';
 import { formatPersonName } from './state.ts';
 

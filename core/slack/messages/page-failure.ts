@@ -1,14 +1,7 @@
 import { isApprovedByMuster } from '../../operation/armed.ts';
-import {
-  formatBold,
-  type Message,
-  quoteText,
-  SLACK_LIMITS,
-  section,
-  truncateMrkdwn,
-} from '../../wording/block-kit.ts';
-import { toMessage } from '../../wording/message.ts';
 import { getCurrentRound, type Operation } from '../../operation/operation.ts';
+import { formatBold, type Message, quoteText, SLACK_LIMITS, section, truncateMrkdwn } from '../../wording/block-kit.ts';
+import { toMessage } from '../../wording/message.ts';
 
 export const formatPageFailure = (reason: string): string =>
   formatBold(`No one was paged: ${quoteText(reason, 300).replace(/\.$/, '')}. Phone the approvers.`);

@@ -1,11 +1,11 @@
+import { withPendingPlan } from '../../approvals/rounds.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { formatNamesById } from '../../base/people.ts';
-import { withPendingPlan } from '../../approvals/rounds.ts';
+import { getStepRules, type StepId } from '../../base/step-rules.ts';
 import type { Vote } from '../../operation/folds/rounds.ts';
-import { formatUtcTime, prefixIfDrill, replaceSlackDatesWithUtc } from '../../wording/text.ts';
 import { getCurrentRound, type Operation } from '../../operation/operation.ts';
 import { formatLockCommands, PAGE_REPEAT_MINUTES } from '../../operation/page-repeat.ts';
-import { getStepRules, type StepId } from '../../base/step-rules.ts';
+import { formatUtcTime, prefixIfDrill, replaceSlackDatesWithUtc } from '../../wording/text.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { formatWayBackLines } from './choices.ts';
 import { formatLossSentence } from './measured.ts';

@@ -1,10 +1,10 @@
-import { getApprovedApp } from '../../plan/terms.ts';
 import { isPausedBeforeMove, type StepState } from '../../operation/folds/steps.ts';
-import { type Block, context } from '../../wording/block-kit.ts';
 import { findPartnerWait } from '../../operation/groups/partner-wait.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { ASK_AFTER_STALL_S } from '../../operation/stall.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { findRelapse } from '../../steps/diagnosis/relapse.ts';
+import { type Block, context } from '../../wording/block-kit.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { countScreenRows } from './rows.ts';
 import type { Phase } from './state.ts';

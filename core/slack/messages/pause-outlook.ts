@@ -1,13 +1,13 @@
-import { assertNever } from '../../base/refusals.ts';
-import type { StepState } from '../../operation/folds/steps.ts';
-import { formatSlackDateTime, formatSlackTime } from '../../wording/text.ts';
-import type { Operation } from '../../operation/operation.ts';
 import { getPauseDeadline } from '../../approvals/gate.ts';
-import { getPauseOutlook, isMoving } from '../../runner/resume.ts';
-import { isAbortOpen } from '../../operation/stall.ts';
+import { assertNever } from '../../base/refusals.ts';
 import { getStepRules } from '../../base/step-rules.ts';
+import type { StepState } from '../../operation/folds/steps.ts';
+import type { Operation } from '../../operation/operation.ts';
+import { isAbortOpen } from '../../operation/stall.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
+import { getPauseOutlook, isMoving } from '../../runner/resume.ts';
 import { findRelapse } from '../../steps/diagnosis/relapse.ts';
+import { formatSlackDateTime, formatSlackTime } from '../../wording/text.ts';
 
 /** A shorter backoff is over before people have read the question. */
 const MIN_SHOWN_BACKOFF_MS = 120_000;

@@ -1,15 +1,15 @@
+import { getDeclineEffect } from '../../approvals/rounds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
 import { getLargestLoss_s, hasUnconfirmedStore } from '../../data/stores.ts';
 import { doesTestStillFail } from '../../operation/after-abort.ts';
-import { getDeclineEffect } from '../../approvals/rounds.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
-import { formatStillDownNote } from '../../wording/loss.ts';
-import { formatDuration, quoteFirstSentence } from '../../wording/text.ts';
 import { findApprovedRound, type Operation } from '../../operation/operation.ts';
 import { doesDeclineStopTries } from '../../operation/stall.ts';
 import { doesDeclineReplan, findStopBehindOffer } from '../../operation/stopped-call.ts';
 import { describeRecovery, isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import type { Plan, PlanWithFacts } from '../../plan/plan.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
+import { formatStillDownNote } from '../../wording/loss.ts';
+import { formatDuration, quoteFirstSentence } from '../../wording/text.ts';
 import { formatSuspectHome } from './home-outage.ts';
 import { formatStoppedCall } from './stopped-call.ts';
 

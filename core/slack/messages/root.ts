@@ -1,7 +1,8 @@
+import { withPendingPlan } from '../../approvals/rounds.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { addChannelHint } from '../../base/slash-command.ts';
-import { withPendingPlan } from '../../approvals/rounds.ts';
-import { withClaims } from '../../wording/claims.ts';
+import { hasReport } from '../../operation/has-report.ts';
+import type { Operation } from '../../operation/operation.ts';
 import {
   actions,
   type Block,
@@ -12,10 +13,9 @@ import {
   section,
   unescapeMrkdwn,
 } from '../../wording/block-kit.ts';
+import { withClaims } from '../../wording/claims.ts';
 import { toMessage, toPlainSentences } from '../../wording/message.ts';
 import { quoteStepTitle } from '../../wording/text.ts';
-import { hasReport } from '../../operation/has-report.ts';
-import type { Operation } from '../../operation/operation.ts';
 import { listStepLinkTexts } from './console-links.ts';
 import { renderEndButtons, renderEndNotification, renderUnfoldedSection, summarizeEnd } from './end-summary.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';

@@ -1,7 +1,3 @@
-import type { Config } from '../../base/config/schema.ts';
-import { KIND_TRAITS } from '../../base/kinds.ts';
-import { formatNamesById, type Identity, listIdentities } from '../../base/people.ts';
-import { isArmedRequest } from '../../operation/armed.ts';
 import {
   createVotingContext,
   evaluateQuorum,
@@ -12,14 +8,18 @@ import { getDeclineEffect } from '../../approvals/rounds.ts';
 import { getApprovalRule } from '../../approvals/rule.ts';
 import { getSoloApprovalAllowedAt } from '../../approvals/solo-approval.ts';
 import { listEligibleApprovers } from '../../approvals/voters.ts';
+import type { Config } from '../../base/config/schema.ts';
+import { KIND_TRAITS } from '../../base/kinds.ts';
+import { formatNamesById, type Identity, listIdentities } from '../../base/people.ts';
+import { getStepRules } from '../../base/step-rules.ts';
+import { isArmedRequest } from '../../operation/armed.ts';
 import type { ApprovalRound } from '../../operation/folds/rounds.ts';
 import type { StepState } from '../../operation/folds/steps.ts';
-import { quoteText } from '../../wording/block-kit.ts';
-import { formatUtcTime } from '../../wording/text.ts';
 import { getCurrentRound, type MoveOperation, type Operation } from '../../operation/operation.ts';
 import { findCallStallEnd, findPendingAbort } from '../../operation/stall.ts';
-import { getStepRules } from '../../base/step-rules.ts';
 import { getCurrentUserObservation } from '../../operation/users.ts';
+import { quoteText } from '../../wording/block-kit.ts';
+import { formatUtcTime } from '../../wording/text.ts';
 import { formatTrafficLocation, formatWriterLocation } from './locations-by-steps.ts';
 
 interface ApprovalPhase {

@@ -1,13 +1,13 @@
-import { getMoveRules } from '../../data/kinds.ts';
-import { quoteFirstSentence, withFullStop } from '../../wording/text.ts';
-import { findApprovedRound, type Operation } from '../../operation/operation.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import { getMoveRules } from '../../data/kinds.ts';
+import { findApprovedRound, type Operation } from '../../operation/operation.ts';
 import {
   doesDeclineReplan,
   findStopBehindOffer,
   findStoppedCall,
   type StoppedCall,
 } from '../../operation/stopped-call.ts';
+import { quoteFirstSentence, withFullStop } from '../../wording/text.ts';
 
 /** Says that Muster has stopped trying the approved call, and why. The sentence has no full stop. */
 export function formatStoppedCall(operation: Operation, { says }: StoppedCall): string {

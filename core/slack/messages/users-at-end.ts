@@ -1,9 +1,9 @@
-import { getApprovedApp } from '../../plan/terms.ts';
-import { formatSlackTime } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { listUserObservations } from '../../operation/users.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 import { isWritingToOldDatabase } from '../../steps/verify/detached-database.ts';
+import { formatSlackTime } from '../../wording/text.ts';
 import { needsOwnMessage } from './own-message.ts';
 import { describeRemainingOutage, describeUsers, type UsersStatement } from './users.ts';
 

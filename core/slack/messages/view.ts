@@ -1,12 +1,5 @@
 import type { Refusal } from '../../base/refusals.ts';
-import {
-  type Block,
-  escapeProse,
-  type ModalView,
-  plainText,
-  SLACK_LIMITS,
-  section,
-} from '../../wording/block-kit.ts';
+import { type Block, escapeProse, type ModalView, plainText, SLACK_LIMITS, section } from '../../wording/block-kit.ts';
 
 /** Renders a Slack dialog. Put only ids in `privateMetadata`, because a submission is validated against the ledger. */
 export const renderModalView = (

@@ -1,12 +1,12 @@
 import { splitIntoChunks } from '../../base/chunks.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { mayMove } from '../../base/mode.ts';
+import { renderTakeOutButton } from '../../watch/both-regions.ts';
+import { renderGroupPromoteButton } from '../../watch/watch-message.ts';
 import * as kit from '../../wording/block-kit.ts';
 import { capitalize } from '../../wording/text.ts';
 import { renderApplicationButton, renderDetailsButton, renderOpenRequestButton } from '../buttons.ts';
 import { formatPastTime } from '../headline.ts';
-import { renderTakeOutButton } from '../../watch/both-regions.ts';
-import { renderGroupPromoteButton } from '../../watch/watch-message.ts';
 import type { Board, BoardRow } from './board.ts';
 import { type BoardEntry, STANDBY_CONDITIONS } from './entry.ts';
 import { formatNextCommand, formatOperationLine, listRemarks, listTags } from './row-text.ts';

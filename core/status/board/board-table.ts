@@ -1,5 +1,5 @@
-import { formatList, stripBold } from '../../wording/block-kit.ts';
 import type { AnswerPart } from '../../slack/query-result.ts';
+import { formatList, stripBold } from '../../wording/block-kit.ts';
 import type { Board, BoardRow } from './board.ts';
 import type { BoardEntry } from './entry.ts';
 import { formatNextCommand, formatOperationLine, listRemarks, listTags } from './row-text.ts';

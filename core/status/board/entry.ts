@@ -1,16 +1,16 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { withManualAdvice } from '../../base/manual-advice.ts';
 import { mayDrill, mayRun } from '../../base/mode.ts';
-import { quoteText } from '../../wording/block-kit.ts';
 import { PARTIAL_FAILURE_TEXT } from '../../events/readiness.ts';
+import { isPartlyReady } from '../../events/verdict.ts';
 import { listAcceptedRisks } from '../../evidence/verdict/accepted-risks.ts';
 import { listBlindSpots } from '../../evidence/verdict/blind-spots.ts';
-import { isPartlyReady } from '../../events/verdict.ts';
 import { type NextMove, pickByMove } from '../../plan/assessment/next-move.ts';
 import type { OfferedMove } from '../../plan/assessment/obstacles.ts';
 import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { areWritesUnwatched, pickAvailabilityWording } from '../../plan/untried-writes.ts';
 import { sortFollowUps } from '../../slack/messages/left-to-do.ts';
+import { quoteText } from '../../wording/block-kit.ts';
 import { describePageFailure } from '../smoke-tests.ts';
 import { type BoardFacts, type BoardOperation, formatUnfenced } from './facts.ts';
 import { chooseNote, findFault, formatCaution } from './note.ts';

@@ -1,11 +1,11 @@
 import type { Day } from '../../base/calendar.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
-import { capitalize } from '../../wording/text.ts';
-import { BACK_BY_HAND_TEXT } from '../../evidence/verdict/back-by-hand.ts';
 import type { Verdict } from '../../events/verdict.ts';
+import { BACK_BY_HAND_TEXT } from '../../evidence/verdict/back-by-hand.ts';
 import type { FollowUp } from '../../flows/follow-ups.ts';
 import { type NextMove, pickByMove } from '../../plan/assessment/next-move.ts';
+import { capitalize } from '../../wording/text.ts';
 import type { ApplicationStatus } from '../data.ts';
 
 /** Sentences in mrkdwn, worst first. `false` and `undefined` stand for those that do not apply. */

@@ -1,12 +1,12 @@
 import { mayDrill, mayMove } from '../../base/mode.ts';
-import { escapeEntities, quoteText } from '../../wording/block-kit.ts';
-import { capitalize } from '../../wording/text.ts';
 import type { Verdict } from '../../events/verdict.ts';
 import type { NextMove } from '../../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { ROLLBACK_ADVICE, ROLLBACK_FIRST } from '../../plan/placement/rollback-advice.ts';
 import { formatWriteNote } from '../../plan/placement/users.ts';
 import { formatLeftToDo, sortFollowUps } from '../../slack/messages/left-to-do.ts';
+import { escapeEntities, quoteText } from '../../wording/block-kit.ts';
+import { capitalize } from '../../wording/text.ts';
 import { describePageFailure } from '../smoke-tests.ts';
 import type { BoardFacts } from './facts.ts';
 

@@ -1,13 +1,13 @@
 import type { Config } from '../../base/config/schema.ts';
-import { escapeEntities } from '../../wording/block-kit.ts';
+import { shouldOfferDrill } from '../../events/verdict.ts';
 import { findGroupApprovalTarget } from '../../operation/groups/groups.ts';
 import { findApprovedRound } from '../../operation/operation.ts';
-import { shouldOfferDrill } from '../../events/verdict.ts';
 import { chooseNextMove, isAtHome, type MoveFacts, type NextMove } from '../../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { formatTwoWriters } from '../../plan/placement/old-writer.ts';
 import { isMove } from '../../plan/plan.ts';
 import { getPhase } from '../../slack/messages/state.ts';
+import { escapeEntities } from '../../wording/block-kit.ts';
 import {
   type BoardFacts,
   DISPUTE_TEXT,

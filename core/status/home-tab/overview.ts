@@ -1,15 +1,11 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { isNotFound, known } from '../../base/observed.ts';
 import { isFindingOfKind } from '../../checks/finding-ids.ts';
-import { findIntendedRegion, findIntentHolder } from '../../operation/intent.ts';
 import type { LedgerEvent, PersonLock } from '../../events/events.ts';
-import { type Location, locateApplication } from '../../operation/location.ts';
-import type { Operation } from '../../operation/operation.ts';
-import { listActiveLocks } from '../../ledger/person-locks.ts';
 import type { Verdict } from '../../events/verdict.ts';
-import { isReadinessOutdated, judgeReadiness } from '../../evidence/verdict/verdict.ts';
 import { findActiveMute, type Mute } from '../../evidence/mute.ts';
 import { isPlacementCurrent, type RecordedPlacement } from '../../evidence/placement-history.ts';
+import { isReadinessOutdated, judgeReadiness } from '../../evidence/verdict/verdict.ts';
 import { withMoveWarning } from '../../evidence/watch-findings.ts';
 import {
   type FollowUp,
@@ -18,6 +14,10 @@ import {
   withoutMovedParts,
   withoutRebuildAdvice,
 } from '../../flows/follow-ups.ts';
+import { listActiveLocks } from '../../ledger/person-locks.ts';
+import { findIntendedRegion, findIntentHolder } from '../../operation/intent.ts';
+import { type Location, locateApplication } from '../../operation/location.ts';
+import type { Operation } from '../../operation/operation.ts';
 import type { MoveFacts } from '../../plan/assessment/next-move.ts';
 import { describeRepairs } from '../../plan/assessment/repairs.ts';
 import { type JudgedUsers, judgeUsers, type WatchFindings } from '../../plan/assessment/watch-findings.ts';
@@ -29,15 +29,15 @@ import { summarizeUsers, type UsersObserved } from '../../plan/placement/users.t
 import { isMove } from '../../plan/plan.ts';
 import { diagnoseLatestUsers, diagnoseUsers, isOutdatedByVerify } from '../../steps/diagnosis/doubts.ts';
 import { explainStandingHold } from '../../watch/armed/decide.ts';
+import { doesOnlyApplicationFailAtHome } from '../../watch/availability.ts';
+import { toPlacementFacts } from '../../watch/move-facts.ts';
+import { findRecordObstacles, type RecordObstacles } from '../../watch/record-obstacles.ts';
 import type { DrillsStatus, ReadinessStatus } from '../data.ts';
 import { withEmptyServices } from '../empty-services.ts';
 import { buildDrillsStatus, buildReadinessStatus, type StatusLedgerRecords } from '../ledger-records.ts';
 import { findHomeDatabaseDown } from '../obstacles.ts';
 import { findRegionFailingUsers } from '../rotation.ts';
 import { findRecordedStayReason } from '../stay-reason.ts';
-import { doesOnlyApplicationFailAtHome } from '../../watch/availability.ts';
-import { toPlacementFacts } from '../../watch/move-facts.ts';
-import { findRecordObstacles, type RecordObstacles } from '../../watch/record-obstacles.ts';
 
 /** The ledger's newest records of one application. */
 export interface OverviewRecords {

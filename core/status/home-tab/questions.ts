@@ -1,8 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import type { Identity } from '../../base/people.ts';
 import { formatCount } from '../../base/units.ts';
-import * as kit from '../../wording/block-kit.ts';
-import { capitalize, formatPlanTitle, formatSlackTime } from '../../wording/text.ts';
 import { formatGroupTitle } from '../../events/group-request.ts';
 import { isGroupRound } from '../../operation/groups/groups.ts';
 import { findWaveStage } from '../../operation/groups/wave-stages.ts';
@@ -10,6 +8,8 @@ import { isStepChoice } from '../../slack/inbound.ts';
 import { formatArmedMoveAnnouncement } from '../../slack/messages/armed.ts';
 import { listOwnPauseButtons, renderVoteButtons } from '../../slack/messages/root-buttons.ts';
 import { formatPersonName, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';
+import * as kit from '../../wording/block-kit.ts';
+import { capitalize, formatPlanTitle, formatSlackTime } from '../../wording/text.ts';
 import { formatPhase, isAwaitingDecision } from '../operation.ts';
 import type { ApplicationOverview } from './overview.ts';
 

@@ -1,8 +1,8 @@
 import { assertNever } from '../../base/refusals.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { context, type Message, quoteText, section } from '../../wording/block-kit.ts';
 import { toMessage } from '../../wording/message.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../wording/text.ts';
-import type { Operation } from '../../operation/operation.ts';
 import type { SelfTestStatus } from '../data.ts';
 
 export const SELF_TEST_DOCS_SECTION = 'docs/operate.md, section "Alarm: no self-test has passed"';

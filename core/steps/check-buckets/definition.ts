@@ -1,4 +1,5 @@
 import type { DrillStepCheckData } from '../../base/check-results.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { listStoresOfKind } from '../../data/stores.ts';
 import {
   DRILL_CHECK_DEFAULTS,
@@ -6,7 +7,6 @@ import {
   describeUnneededStep,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const checkBuckets: StepDefinition<'check-buckets', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

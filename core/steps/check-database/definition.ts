@@ -1,10 +1,6 @@
 import type { DrillStepCheckData } from '../../base/check-results.ts';
-import {
-  DRILL_CHECK_DEFAULTS,
-  describeDatabaseTask,
-  type StepDefinition,
-} from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { DRILL_CHECK_DEFAULTS, describeDatabaseTask, type StepDefinition } from '../../runner/step-definition.ts';
 
 export const checkDatabase: StepDefinition<'check-database', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

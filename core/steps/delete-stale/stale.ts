@@ -7,9 +7,9 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { isReplacedSince } from '../../data/newest-data.ts';
 import { type DatabaseDeletion, getRebuild, parseRdsResourceName } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
-import { formatDuration } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { formatDuration } from '../../wording/text.ts';
 import type { StaleSnapshotData } from '../snapshot-stale/definition.ts';
 
 export const IDLE_BEFORE_DELETE_MINUTES = 15;

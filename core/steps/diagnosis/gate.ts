@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Need } from '../../base/need.ts';
+import type { StepId } from '../../base/step-rules.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
 import { isRescueMove } from '../../operation/entrances.ts';
 import { isHomeLost } from '../../operation/folds/lost-region.ts';
 import { findHomeRecovery } from '../../operation/home-recovery.ts';
 import type { Operation } from '../../operation/operation.ts';
-import type { StepId } from '../../base/step-rules.ts';
 import { assessMove, type Evidence } from '../../plan/assessment/assess-move.ts';
 import type { Assessment, Objection } from '../../plan/assessment/assessment.ts';
 import { listNeeds } from '../../plan/assessment/needs.ts';

@@ -1,8 +1,8 @@
+import type { StepId } from '../../base/step-rules.ts';
 import { hasReachedGoal } from '../../operation/goal-state.ts';
 import type { Operation } from '../../operation/operation.ts';
-import { getStepData } from '../../runner/step-data.ts';
-import type { StepId } from '../../base/step-rules.ts';
 import { findFirstUserStoppingAct, listUserImpactTimes } from '../../operation/users.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { verify } from '../verify/definition.ts';
 
 /** When a move passed each point, in Unix milliseconds. Infinity if it has not, so `at_ms < point_ms` means "before". */

@@ -1,6 +1,6 @@
 import { compareByTime } from '../../base/order.ts';
-import type { Operation } from '../../operation/operation.ts';
 import type { RecordedPlacement } from '../../evidence/placement-history.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { getMilestones, hasPassed } from './milestones.ts';
 import { OBSERVATION_GAP_MS } from './readings.ts';
 

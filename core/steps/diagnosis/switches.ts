@@ -1,8 +1,8 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { findDatabaseNameSwitch } from '../../drivers/switches.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
 import type { Operation } from '../../operation/operation.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 
 /**

@@ -1,18 +1,18 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { SERVED_ANYWHERE_REASON } from '../../data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
 import { hasSwitches } from '../../drivers/switches.ts';
+import { findOwnStep } from '../../plan/own-steps.ts';
+import { formatTrafficNames, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import { findOwnStep } from '../../plan/own-steps.ts';
-import { formatTrafficNames, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
 export interface EarlyTrafficData {

@@ -1,8 +1,8 @@
-import { getApprovedApp } from '../../plan/terms.ts';
 import { type FenceState, isFenceConfirmed } from '../../events/fence.ts';
 import { isFencing } from '../../operation/intent.ts';
 import type { Operation } from '../../operation/operation.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { getFenceStepVerdict, isStopLeftToPeople } from './verdict.ts';
 
 export const canWriteIn = ({ canWrite, regions }: UsersObserved, region: string): boolean =>

@@ -1,15 +1,15 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { formatCount } from '../../base/units.ts';
+import { getRunMode } from '../../plan/live-drill.ts';
+import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import { getRunMode } from '../../plan/live-drill.ts';
-import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 
 /** Recorded only when FIS has reported the end of the experiment, and users are served. */
 const IsolateData = v.object({ result: v.picklist(['passed', 'stopped', 'not-measured']) });

@@ -1,5 +1,5 @@
-import { getApprovedApp } from '../../plan/terms.ts';
 import type { Operation } from '../../operation/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { getStepData } from '../../runner/step-data.ts';
 import { formatIsolationPlan, type IsolateData, isolate } from './definition.ts';
 

@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 
 /** Returns the listeners to reopen in `to`. Empty for the standby, because Muster closes only home's listeners. */
 export const listListenersToOpen = (to: string, app: ApplicationConfig): readonly string[] =>

@@ -1,6 +1,8 @@
 import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { TrafficConfig } from '../../base/config/schema.ts';
 import { hasZone, isRoutedByHand } from '../../base/config/traffic-zone.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
+import { findOwnStep } from '../../plan/own-steps.ts';
 import {
   describeReadOnlyStep,
   describeReversibleStep,
@@ -8,8 +10,6 @@ import {
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import { findOwnStep } from '../../plan/own-steps.ts';
 
 export type OwnStepDefinition<Point extends OwnStepPoint = OwnStepPoint> = StepDefinition<`own-${Point}`> & {
   readonly ownStepPoint: Point;

@@ -1,7 +1,7 @@
-import { getApprovedApp } from '../../plan/terms.ts';
-import type { Operation } from '../../operation/operation.ts';
 import { getStepRules, type StepId } from '../../base/step-rules.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 
 /** Returns a reason to wait while `own-capacity` is not done. Steps that wait for `scale-out` also wait for it. */
 export function findOwnCapacityBlocker(operation: Operation): string | undefined {

@@ -1,13 +1,13 @@
 import * as v from 'valibot';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { hasDatabase } from '../../data/kinds.ts';
+import type { HomeResponse } from '../../plan/loss.ts';
 import {
   describeReadOnlyStep,
   type Permission,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import type { HomeResponse } from '../../plan/loss.ts';
 
 /** The permissions of a step that observes both regions and plans again. */
 export const PLAN_PERMISSIONS: readonly Permission[] = [

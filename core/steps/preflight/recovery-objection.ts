@@ -1,14 +1,14 @@
-import { getApprovedApp } from '../../plan/terms.ts';
 import { findHomeRecovery, isRecoveryAccepted, wasPlannedInOutage } from '../../operation/home-recovery.ts';
 import type { Operation } from '../../operation/operation.ts';
-import { secondsSince } from '../../operation/waiting.ts';
 import { listUserObservations } from '../../operation/users.ts';
+import { secondsSince } from '../../operation/waiting.ts';
 import type { Evidence } from '../../plan/assessment/assess-move.ts';
 import { isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import { isTargetHealth } from '../../plan/health/closed.ts';
 import { countUserChecks } from '../../plan/health/count-checks.ts';
 import { getRegionPlacement, type Placement } from '../../plan/placement/placement.ts';
 import { areUsersDown } from '../../plan/placement/user-state.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { getAvailabilityWording } from '../../plan/untried-writes.ts';
 
 /** This soon after its approval, a move ignores a recovery that is incomplete, or that has a question of its own. */

@@ -1,6 +1,6 @@
 import type { Operation } from '../../operation/operation.ts';
-import { getStepData } from '../../runner/step-data.ts';
 import { findHomeSilentSince } from '../../plan/loss.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { preflight } from './definition.ts';
 
 /**

@@ -1,5 +1,3 @@
-import { formatList } from '../../wording/block-kit.ts';
-import { shortenToSentences } from '../../wording/text.ts';
 import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../operation/groups/groups.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { getLastDecisionTime, secondsSince } from '../../operation/waiting.ts';
@@ -7,6 +5,8 @@ import type { Placement } from '../../plan/placement/placement.ts';
 import { areUsersServed } from '../../plan/placement/user-state.ts';
 import { summarizeUsers } from '../../plan/placement/users.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
+import { formatList } from '../../wording/block-kit.ts';
+import { shortenToSentences } from '../../wording/text.ts';
 
 /** If earlier waves make no progress for this long, the step pauses and asks people whether to keep waiting. */
 const MAX_WAVE_WAIT_MINUTES = 10;

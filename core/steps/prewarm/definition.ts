@@ -1,19 +1,19 @@
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { formatCountNouns } from '../../compute/kinds.ts';
 import { findPlannedInstance } from '../../data/added-instance.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import {
-  describeReversibleStep,
-  describeUnneededStep,
-  STEP_DEFAULTS,
-  type StepDefinition,
-} from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 import {
   isOnlyServerless,
   isWorkerService,
   listCapacityCalls,
   NO_SERVICES_REASON,
 } from '../../plan/capacity/capacity-calls.ts';
+import {
+  describeReversibleStep,
+  describeUnneededStep,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../runner/step-definition.ts';
 
 export const prewarm: StepDefinition<'prewarm'> = {
   ...STEP_DEFAULTS,

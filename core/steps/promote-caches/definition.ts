@@ -1,3 +1,4 @@
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
@@ -5,7 +6,6 @@ import {
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 
 /** Runs after the writer has moved. Until then, the source region may need a cache that takes writes. */
 export const promoteCaches: StepDefinition<'promote-caches'> = {

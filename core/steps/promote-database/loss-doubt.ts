@@ -1,8 +1,8 @@
 import { formatCountNouns } from '../../compute/kinds.ts';
 import { keepsOldWriterRunning, needsWritesStopped } from '../../data/kinds.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { getPreviousCapacity } from '../../operation/undo.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { findUncopiedLoss } from '../../plan/uncopied-database.ts';
 import { findHiddenFailoverReason } from './forced.ts';
 

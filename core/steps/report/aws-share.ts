@@ -1,6 +1,6 @@
-import type { Operation } from '../../operation/operation.ts';
-import type { Outage } from '../../events/report.ts';
 import type { StepId } from '../../base/step-rules.ts';
+import type { Outage } from '../../events/report.ts';
+import type { Operation } from '../../operation/operation.ts';
 
 /** The steps in which Muster itself works. In all others it has made its call, and waits for AWS. */
 const MUSTER_WORK_STEPS: readonly StepId[] = ['request-approval', 'read-approval', 'preflight', 'verify', 'report'];

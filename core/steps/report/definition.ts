@@ -1,9 +1,5 @@
-import {
-  describeReadOnlyStep,
-  INTERNAL_STEP_DEFAULTS,
-  type StepDefinition,
-} from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { describeReadOnlyStep, INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 
 export const report: StepDefinition<'report'> = {
   ...INTERNAL_STEP_DEFAULTS,

@@ -3,10 +3,10 @@ import { hasZone } from '../../base/config/traffic-zone.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { hasSwitches } from '../../drivers/switches.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
-import { formatDuration, getElapsed_s } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { needsTrafficApiIn } from '../../traffic/kinds.ts';
+import { formatDuration, getElapsed_s } from '../../wording/text.ts';
 
 /** The shortest DNS wait that gets a hint. Saving less is not worth changing the application. */
 const MIN_SAVING_S = 20;

@@ -1,7 +1,7 @@
-import type { Operation } from '../../operation/operation.ts';
 import type { ExcessLoss } from '../../events/report.ts';
-import { getStepData } from '../../runner/step-data.ts';
+import type { Operation } from '../../operation/operation.ts';
 import { areAllUsersDown } from '../../plan/placement/user-state.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { getLatestFenceVerdict } from '../fence/verdict.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { listExcessWrites } from '../promote-database/growing-loss.ts';

@@ -1,6 +1,6 @@
-import { getApprovedApp } from '../../plan/terms.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { listDoubledWorkers } from '../fence/verdict.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 

@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
+import type { RescueSnapshot } from '../../events/report.ts';
 import { mayHaveMovedApplication } from '../../operation/intent.ts';
 import type { Operation } from '../../operation/operation.ts';
-import type { RescueSnapshot } from '../../events/report.ts';
 import { getStepData } from '../../runner/step-data.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';

@@ -1,5 +1,5 @@
-import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 
 export const requestApproval: StepDefinition<'request-approval'> = {
   ...INTERNAL_STEP_DEFAULTS,

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { describeDatabaseTask, STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { describeDatabaseTask, STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 
 export interface RescueData {
   /** The id of Muster's manual copy of the rescue snapshot. Null if there is none. */

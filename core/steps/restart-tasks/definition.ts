@@ -1,14 +1,14 @@
 import type { ServiceConfig } from '../../base/config/schema.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
+import { canRestartService, listComputeCalls } from '../../plan/capacity/capacity-calls.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import { canRestartService, listComputeCalls } from '../../plan/capacity/capacity-calls.ts';
 
 /** Returns what people must restart themselves, or undefined if Muster can restart all these services. */
 export function formatManualRestart(services: readonly ServiceConfig[]): string | undefined {

@@ -1,4 +1,6 @@
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { formatCount } from '../../base/units.ts';
+import { listChangingCodeVariables } from '../../plan/infrastructure-code.ts';
 import {
   describeReadOnlyStep,
   describeReversibleStep,
@@ -6,8 +8,6 @@ import {
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import { listChangingCodeVariables } from '../../plan/infrastructure-code.ts';
 
 export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-code'> = {
   ...STEP_DEFAULTS,

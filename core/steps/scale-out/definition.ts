@@ -1,11 +1,5 @@
 import * as v from 'valibot';
 import { HOLD_MIN_CAPACITY_MINUTES } from '../../aws/capacity.ts';
-import {
-  describeReversibleStep,
-  describeUnneededStep,
-  STEP_DEFAULTS,
-  type StepDefinition,
-} from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
 import {
   findServiceStartStep,
@@ -13,6 +7,12 @@ import {
   listCapacityCalls,
   NO_SERVICES_REASON,
 } from '../../plan/capacity/capacity-calls.ts';
+import {
+  describeReversibleStep,
+  describeUnneededStep,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../runner/step-definition.ts';
 
 export interface ScaleOutData {
   /** Scaling bounds that could not be set or seen, one sentence a service. The reconciler sets them later. */

@@ -1,8 +1,8 @@
 import type { ServiceConfig } from '../../base/config/schema.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { findServiceStartStep, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { canTargetWriteToOldDatabase } from '../../plan/switches.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { isTargetRestarted } from '../set-switches/restart.ts';
 
 export const hasCapacityNote = (

@@ -1,7 +1,7 @@
-import { getApprovedApp } from '../../plan/terms.ts';
 import { hasReachedGoal } from '../../operation/goal-state.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { listUserObservations } from '../../operation/users.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { lacksConfirmedFence } from '../fence/verdict.ts';
 import { isStandbyDetachedBy, wasOldDatabaseWritten } from '../verify/detached-database.ts';
 

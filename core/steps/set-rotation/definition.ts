@@ -1,9 +1,9 @@
 import { formatDials } from '../../aws/dials.ts';
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { ACCELERATOR_API_REGION } from '../../drivers/accelerator.ts';
 import type { StepDefinition } from '../../runner/step-definition.ts';
 import { describeReversibleStep, describeUnneededStep, STEP_DEFAULTS } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const setRotation: StepDefinition<'set-rotation'> = {
   ...STEP_DEFAULTS,

@@ -1,10 +1,10 @@
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import { keepsOldWriterRunning } from '../../data/kinds.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { findServiceStartStep } from '../../plan/capacity/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { canTargetWriteToOldDatabase } from '../../plan/switches.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 
 export const isWriterMoved = ({ steps }: Operation): boolean => steps.get('promote-database')?.status === 'done';
 

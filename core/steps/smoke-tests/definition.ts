@@ -1,10 +1,6 @@
 import type { DrillStepCheckData } from '../../base/check-results.ts';
-import {
-  DRILL_CHECK_DEFAULTS,
-  describeReadOnlyStep,
-  type StepDefinition,
-} from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { DRILL_CHECK_DEFAULTS, describeReadOnlyStep, type StepDefinition } from '../../runner/step-definition.ts';
 
 export const smokeTests: StepDefinition<'smoke-tests', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

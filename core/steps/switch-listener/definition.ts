@@ -1,10 +1,10 @@
+import { STEP_RULES } from '../../base/step-rules.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const switchListener: StepDefinition<'switch-listener'> = {
   ...STEP_DEFAULTS,

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
@@ -6,7 +7,6 @@ import {
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
 export interface TrafficData {

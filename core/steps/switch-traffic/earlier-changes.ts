@@ -9,9 +9,9 @@ import { isTargetInSourceRegion, type RecordSetSummary, summarizeRecordSet } fro
 import { getTrafficOfName } from '../../base/config/entrances.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { requireZone, type ZoneTraffic } from '../../base/config/traffic-zone.ts';
-import { getApprovedAppOr } from '../../plan/terms.ts';
 import { isSuccessfulMove } from '../../operation/intent.ts';
 import type { Operation } from '../../operation/operation.ts';
+import { getApprovedAppOr } from '../../plan/terms.ts';
 import { getTrafficRules } from '../../traffic/kinds.ts';
 
 export const isSuccessfulReturn = (operation: Operation, { home }: ApplicationConfig): boolean =>

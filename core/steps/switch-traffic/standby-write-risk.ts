@@ -2,13 +2,13 @@ import { hasSharedAddresses } from '../../aws/alias.ts';
 import { mayShareUsers } from '../../aws/record-sets.ts';
 import { listFurtherEntrances } from '../../base/config/entrances.ts';
 import type { StandbyWriteRisk, UsersStayed } from '../../base/last-writer.ts';
-import { getApprovedApp } from '../../plan/terms.ts';
 import { isFenceConfirmed } from '../../events/fence.ts';
 import { hasReachedGoal } from '../../operation/goal-state.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { listUserObservations } from '../../operation/users.ts';
 import { isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
+import { getApprovedApp } from '../../plan/terms.ts';
 import { getLatestFenceVerdict, isStopLeftToPeople } from '../fence/verdict.ts';
 import { hasStandbyStayedEmpty, wasInterrupted } from './empty-standby.ts';
 

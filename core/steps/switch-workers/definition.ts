@@ -1,14 +1,14 @@
 import * as v from 'valibot';
 import type { WorkerConfig } from '../../base/config/schema.ts';
 import { assertNever } from '../../base/refusals.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
+import { findServiceStartStep, listCapacityCalls } from '../../plan/capacity/capacity-calls.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
-import { findServiceStartStep, listCapacityCalls } from '../../plan/capacity/capacity-calls.ts';
 
 interface UnswitchedWorker {
   readonly worker: string;

@@ -1,5 +1,6 @@
 import type { DrillStepCheckData } from '../../base/check-results.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
+import { STEP_RULES } from '../../base/step-rules.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReadOnlyStep,
@@ -7,7 +8,6 @@ import {
   describeUnneededStep,
   type StepDefinition,
 } from '../../runner/step-definition.ts';
-import { STEP_RULES } from '../../base/step-rules.ts';
 
 export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

@@ -1,5 +1,5 @@
-import { STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { STEP_DEFAULTS, type StepDefinition } from '../../runner/step-definition.ts';
 
 export const unfence: StepDefinition<'unfence'> = {
   ...STEP_DEFAULTS,

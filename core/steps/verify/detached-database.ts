@@ -1,9 +1,9 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { findIntentHolder } from '../../operation/intent.ts';
 import type { Operation } from '../../operation/operation.ts';
-import { getStepData } from '../../runner/step-data.ts';
 import { listUserObservations } from '../../operation/users.ts';
 import type { UsersObserved } from '../../plan/placement/users.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { getExecutedPlan } from '../promote-database/executed-plan.ts';

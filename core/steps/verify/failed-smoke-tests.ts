@@ -1,6 +1,6 @@
 import type { Operation } from '../../operation/operation.ts';
-import { getStepData } from '../../runner/step-data.ts';
 import { formatFailedPages } from '../../plan/health/smoke-tests.ts';
+import { getStepData } from '../../runner/step-data.ts';
 import { verify } from './definition.ts';
 
 /** Returns the smoke tests that failed in the new region when `verify` ended. */

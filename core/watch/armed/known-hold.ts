@@ -1,7 +1,7 @@
-import { formatArmedHold, isArmedRequest } from '../../operation/armed.ts';
-import { formatList } from '../../wording/block-kit.ts';
 import type { LedgerEvent } from '../../events/events.ts';
+import { formatArmedHold, isArmedRequest } from '../../operation/armed.ts';
 import { getCurrentRound } from '../../operation/operation.ts';
+import { formatList } from '../../wording/block-kit.ts';
 import {
   type ArmedFacts,
   createAnsweringHomeHold,

@@ -1,7 +1,7 @@
 import type { VetoPoll, VetoWindow } from '../../operation/armed.ts';
-import { getElapsed_s } from '../../wording/text.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { hasRegionAnswered } from '../../plan/placement/placement.ts';
+import { getElapsed_s } from '../../wording/text.ts';
 import {
   type ArmedDecision,
   type ArmedFacts,

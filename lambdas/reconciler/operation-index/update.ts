@@ -1,4 +1,5 @@
 import { toCanonicalJson } from '../../../core/base/canonical.ts';
+import { listLastingTasks } from '../../../core/flows/follow-ups.ts';
 import {
   getIndexStreamName,
   type IndexEntry,
@@ -6,14 +7,13 @@ import {
   type OperationIndex,
   RECENT_OPERATION_COUNT,
 } from '../../../core/ledger/operation-index.ts';
+import { isMove } from '../../../core/plan/plan.ts';
 import {
   buildIndex,
   classifyOperation,
   type IndexCandidate,
   updateTasks,
 } from '../../../core/reconciler/operation-index/select.ts';
-import { listLastingTasks } from '../../../core/flows/follow-ups.ts';
-import { isMove } from '../../../core/plan/plan.ts';
 import { type Ledger, tryLoadOperations } from '../../ledger/ledger.ts';
 import {
   type ApplicationHistory,

@@ -1,8 +1,8 @@
-import { hasDecidedPlacement } from '../../../core/operation/intent.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import { hasDecidedPlacement } from '../../../core/operation/intent.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { computeApplicationCost, formatCostReport } from '../../../core/report/cost/cost-message.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { computeApplicationCost, formatCostReport } from '../../../core/report/cost/cost-message.ts';
 import { getMilestones, hasPassed } from '../../../core/steps/diagnosis/milestones.ts';
 import { findDetectedOutage, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { findOutageStart } from '../../../core/steps/report/outage.ts';

@@ -3,7 +3,6 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import type { Identity } from '../../../core/base/people.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
-import type { ModalView } from '../../../core/wording/block-kit.ts';
 import { type LedgerRecord, type NewEvent, toEvents } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import {
@@ -14,6 +13,7 @@ import {
 import { type Finding, foldFindings } from '../../../core/report/findings/fold.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
+import type { ModalView } from '../../../core/wording/block-kit.ts';
 import { loadOperation } from '../../ledger/ledger.ts';
 import {
   checkDayInRange,

@@ -1,11 +1,11 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { getApprovedApp } from '../../../core/plan/terms.ts';
-import type { Message } from '../../../core/wording/block-kit.ts';
 import { type EventData, toEvents } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
 import { deriveDrillFindings } from '../../../core/report/findings/drill-findings.ts';
 import { renderFindingsMessage } from '../../../core/report/findings/findings-message.ts';
 import { findFindingsMessage, foldFindings } from '../../../core/report/findings/fold.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
 import { logError, setLogOperation } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../ledger/ledger.ts';
 import { isMessageUneditable, SlackCallError } from '../../slack/notify/call-errors.ts';

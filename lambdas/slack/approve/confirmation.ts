@@ -1,9 +1,8 @@
-import { findKindTraits } from '../../../core/base/kinds.ts';
-import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { createVotingContext } from '../../../core/approvals/quorum.ts';
 import { evaluateVote } from '../../../core/approvals/votes.ts';
+import { findKindTraits } from '../../../core/base/kinds.ts';
+import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { isApproval } from '../../../core/operation/folds/rounds.ts';
-import { escapeEntities, type ModalView } from '../../../core/wording/block-kit.ts';
 import { getCurrentRound } from '../../../core/operation/operation.ts';
 import { needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import {
@@ -12,6 +11,7 @@ import {
   renderPauseDecisionModal,
 } from '../../../core/slack/messages/confirm.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
+import { escapeEntities, type ModalView } from '../../../core/wording/block-kit.ts';
 import { loadOperation } from '../../ledger/ledger.ts';
 import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../context.ts';
 import type { ActionPayload } from '../slack-payloads.ts';

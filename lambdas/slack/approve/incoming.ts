@@ -1,6 +1,6 @@
 import type { VoteRequest } from '../../../core/approvals/votes.ts';
-import type { WaveStage } from '../../../core/operation/groups/wave-stages.ts';
 import type { VoteChoice } from '../../../core/events/events.ts';
+import type { WaveStage } from '../../../core/operation/groups/wave-stages.ts';
 import { CONFIRMATION_FIELDS } from '../../../core/plan/approval.ts';
 import { CONFIRM_MODAL, isVoteModal, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import type { ActionPayload, SubmissionPayload } from '../slack-payloads.ts';

@@ -1,9 +1,7 @@
-import { findIdentity } from '../../../core/base/people.ts';
 import { getApprovalTarget, isAboutToAsk } from '../../../core/approvals/same-request.ts';
-import type { ModalView } from '../../../core/wording/block-kit.ts';
-import { formatMessageUrl } from '../../../core/wording/link.ts';
-import { findWaveStage } from '../../../core/operation/groups/wave-stages.ts';
+import { findIdentity } from '../../../core/base/people.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import { findWaveStage } from '../../../core/operation/groups/wave-stages.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import {
   formatJoinNote,
@@ -15,6 +13,8 @@ import {
 import { formatChannelUrl } from '../../../core/slack/messages/page.ts';
 import { listOwnPauseButtons } from '../../../core/slack/messages/root-buttons.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
+import type { ModalView } from '../../../core/wording/block-kit.ts';
+import { formatMessageUrl } from '../../../core/wording/link.ts';
 import { sleep } from '../../base/wait-budget.ts';
 import { loadGroupOperations } from '../../ledger/group-operations.ts';
 import { loadOperations } from '../../ledger/ledger.ts';

@@ -1,14 +1,14 @@
 import { findKindTraits } from '../../../core/base/kinds.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
+import { isStepId, type StepId } from '../../../core/base/step-rules.ts';
 import { findGroupName } from '../../../core/config/groups.ts';
 import type { VoteChoice } from '../../../core/events/events.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
-import { isStepId, type StepId } from '../../../core/base/step-rules.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 import { isStepChoice, needsConfirmationModal } from '../../../core/slack/inbound.ts';
-import { loadOperation } from '../../ledger/ledger.ts';
 import { findLockHolder } from '../../flows/operation-lock.ts';
+import { loadOperation } from '../../ledger/ledger.ts';
 import type { RequestContext } from '../context.ts';
 import type { CommandPayload } from '../slack-payloads.ts';
 import type { ButtonPress } from './confirmation.ts';

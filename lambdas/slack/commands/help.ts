@@ -1,8 +1,8 @@
 import { mayDrill, mayMove } from '../../../core/base/mode.ts';
 import { countMovableMembers } from '../../../core/config/groups.ts';
-import { escapeEntities, section } from '../../../core/wording/block-kit.ts';
 import { formatHelp } from '../../../core/slack/help.ts';
 import { renderModalView } from '../../../core/slack/messages/view.ts';
+import { escapeEntities, section } from '../../../core/wording/block-kit.ts';
 import type { CommandHandler } from './handler.ts';
 import { respondPrivately } from './respond.ts';
 

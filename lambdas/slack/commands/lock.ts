@@ -1,12 +1,12 @@
 import { refuse } from '../../../core/base/refusals.ts';
 import { type LedgerRecord, toEvents } from '../../../core/events/events.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { listActiveLocks } from '../../../core/ledger/person-locks.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { formatLockedReply, renderLockedMessage, toLocksData } from '../../../core/slack/messages/locks-message.ts';
 import { loadOperations } from '../../ledger/ledger.ts';
+import type { RequestContext } from '../context.ts';
 import { type CommandHandler, requirePerson } from './handler.ts';
 import { postToChannelOrWarn, respondWithData, showRefusal } from './respond.ts';
-import type { RequestContext } from '../context.ts';
 
 /** `/dr lock`: records the lock, and announces it in the channel. Operations that were already requested continue. */
 export const handleLock: CommandHandler<'lock'> = async (context, { application, reason }, request) => {

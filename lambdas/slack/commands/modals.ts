@@ -1,9 +1,9 @@
 import { type Day, formatDay, isDay } from '../../../core/base/calendar.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
-import { type ModalView, quoteText } from '../../../core/wording/block-kit.ts';
 import type { LedgerRecord } from '../../../core/events/events.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
+import { type ModalView, quoteText } from '../../../core/wording/block-kit.ts';
 import type { RequestContext } from '../context.ts';
 import type { ActionPayload, SubmissionPayload } from '../slack-payloads.ts';
 

@@ -1,12 +1,12 @@
 import { mayRun } from '../../../core/base/mode.ts';
 import { findIdentity } from '../../../core/base/people.ts';
-import { renderPickerModal } from '../../../core/slack/messages/picker-modal.ts';
 import { findCommand, findKindIfApplicationOmitted } from '../../../core/slack/commands.ts';
+import { renderPickerModal } from '../../../core/slack/messages/picker-modal.ts';
 import { sleep, tryCallWithin } from '../../base/wait-budget.ts';
 import { readWatchFindings } from '../../evidence/watch-findings.ts';
-import type { CommandRequest } from './handler.ts';
 import type { RequestContext } from '../context.ts';
 import type { SubmissionPayload } from '../slack-payloads.ts';
+import type { CommandRequest } from './handler.ts';
 
 /** The ledger is read only to list applications with an outage first, so the picker waits only briefly for it. */
 const READ_TIMEOUT_MS = 1_500;

@@ -1,8 +1,8 @@
 import { findIdentity } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal } from '../../../core/base/refusals.ts';
-import { type Block, escapeProse, type Message } from '../../../core/wording/block-kit.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
+import { type Block, escapeProse, type Message } from '../../../core/wording/block-kit.ts';
 import { logError } from '../../base/log.ts';
 import type { RequestContext } from '../context.ts';
 import { isViewShown } from '../slack.ts';

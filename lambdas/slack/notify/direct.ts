@@ -1,10 +1,10 @@
-import type { Config } from '../../../core/base/config/schema.ts';
 import { listEligibleApprovers } from '../../../core/approvals/voters.ts';
-import type { Message } from '../../../core/wording/block-kit.ts';
+import type { Config } from '../../../core/base/config/schema.ts';
 import type { EventData, LedgerRecord } from '../../../core/events/events.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
 import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { listPausedSteps, listPendingApprovers } from '../../../core/slack/messages/state.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
 import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../ledger/ledger.ts';
 import { findChannelProblem } from '../channel-access.ts';

@@ -1,9 +1,9 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import type { Block, Message } from '../../../core/wording/block-kit.ts';
-import type { GroupRequest } from '../../../core/events/group-request.ts';
 import type { EventData, LedgerRecord } from '../../../core/events/events.ts';
+import type { GroupRequest } from '../../../core/events/group-request.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
+import type { Block, Message } from '../../../core/wording/block-kit.ts';
 import type { Ledger } from '../../ledger/ledger.ts';
 import type { MessageRef, Slack } from '../slack.ts';
 

@@ -1,8 +1,6 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import type { Message } from '../../../core/wording/block-kit.ts';
-import { formatMessageUrl } from '../../../core/wording/link.ts';
-import { hasReport } from '../../../core/operation/has-report.ts';
 import { type LedgerRecord, toEvents } from '../../../core/events/events.ts';
+import { hasReport } from '../../../core/operation/has-report.ts';
 import { foldOperation, type Operation } from '../../../core/operation/operation.ts';
 import { getOperationConfig } from '../../../core/operation/self-test.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
@@ -11,6 +9,8 @@ import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { findOpenApproval, getPhase } from '../../../core/slack/messages/state.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import { hasBaseExpiredBetween } from '../../../core/steps/report/base-backup.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
+import { formatMessageUrl } from '../../../core/wording/link.ts';
 import { setLogOperation } from '../../base/log.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, SlackFailure, SlackResult } from '../slack.ts';

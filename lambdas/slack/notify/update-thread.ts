@@ -1,4 +1,3 @@
-import type { Message } from '../../../core/wording/block-kit.ts';
 import { type LedgerRecord, toEvents } from '../../../core/events/events.ts';
 import type { OperationHistory } from '../../../core/ledger/stored.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
@@ -9,6 +8,7 @@ import {
   type ThreadCursor,
   type ThreadUpdate,
 } from '../../../core/slack/messages/thread.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
 import { logError } from '../../base/log.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, PostOptions, SlackResult } from '../slack.ts';

@@ -1,14 +1,14 @@
 import { SELF_TEST } from '../../../core/base/kinds.ts';
-import { createTerms, hashTerms } from '../../../core/plan/terms.ts';
 import { getOperationConfig, SELF_TEST_USER } from '../../../core/operation/self-test.ts';
-import { createSelfTestPlan } from '../../../core/status/self-test/self-test.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
+import { createTerms, hashTerms } from '../../../core/plan/terms.ts';
+import { createSelfTestPlan } from '../../../core/status/self-test/self-test.ts';
 import { hashText } from '../../base/digest.ts';
+import { recordDraft } from '../../flows/draft.ts';
+import { requestOperation } from '../../flows/request.ts';
 import type { Dependencies } from '../../ledger/dependencies.ts';
 import { loadOperation } from '../../ledger/ledger.ts';
 import { createOperationId } from '../../ledger/operation-id.ts';
-import { recordDraft } from '../../flows/draft.ts';
-import { requestOperation } from '../../flows/request.ts';
 
 /** The requester of every self-test. This identity may not approve its own request. */
 const REQUESTER = 'schedule';

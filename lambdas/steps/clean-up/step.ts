@@ -1,10 +1,10 @@
 import { formatNamesById } from '../../../core/base/people.ts';
-import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { EventData } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { planRollback } from '../../../core/operation/undo.ts';
 import { findWithheldRollback } from '../../../core/operation/withheld.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 import { readNewestOperationId } from '../../ledger/recent-operations.ts';
 import type { StepDependencies } from '../../runner/dependencies.ts';

@@ -1,7 +1,7 @@
-import type { EventData } from '../../../core/events/events.ts';
 import { hasQuorum } from '../../../core/approvals/gate.ts';
-import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
+import type { EventData } from '../../../core/events/events.ts';
 import { SELF_TEST_TIMEOUT_S } from '../../../core/operation/self-test.ts';
+import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import type { StepDependencies } from '../../runner/dependencies.ts';
 import { endOperation, requireOperation } from '../../runner/step-events.ts';
 

@@ -18,8 +18,8 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
+import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import type { SwitchChange } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 import {

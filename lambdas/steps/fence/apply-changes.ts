@@ -1,6 +1,6 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
-import type { FenceChange, FenceScope } from '../../../core/operation/fence/decide.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import type { FenceChange, FenceScope } from '../../../core/operation/fence/decide.ts';
 import { foldOperation, type Operation } from '../../../core/operation/operation.ts';
 import { listFenceActsInForce } from '../../../core/operation/undo.ts';
 import { tryCall } from '../../base/errors.ts';

@@ -1,5 +1,5 @@
-import { isWriterMove } from '../../../core/data/kinds.ts';
 import { findRenewalBeforeMove } from '../../../core/approvals/renewal.ts';
+import { isWriterMove } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';

@@ -1,7 +1,7 @@
-import { getApprovedApp } from '../../../core/plan/terms.ts';
 import { ALL_FENCE_PARTS, decideFence, type FenceScope } from '../../../core/operation/fence/decide.ts';
 import { mayRequestsStillRun } from '../../../core/operation/fence/last-requests.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { StepInput } from '../../../core/runner/protocol.ts';
 import { hasUnansweredPart, mayPollFence } from '../../../core/steps/fence/polling.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';

@@ -1,17 +1,17 @@
 import { omitRateLimited } from '../../../core/aws/answer-meaning.ts';
-import { getApprovedApp } from '../../../core/plan/terms.ts';
 import { listEarlierWaveApplications } from '../../../core/operation/groups/groups.ts';
 import { findSeparation, hasMoveBegun } from '../../../core/operation/groups/partner-wait.ts';
 import { findApprovedRound, type Operation } from '../../../core/operation/operation.ts';
 import { findLastKnownUsers } from '../../../core/operation/users.ts';
 import { COUNTED_CHECKS, getChecks } from '../../../core/plan/health/checks.ts';
 import { areUsersDown } from '../../../core/plan/placement/user-state.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
 import { canChecksShowRecovery } from '../../../core/steps/preflight/recovery-objection.ts';
 import { loadGroupOperations } from '../../ledger/group-operations.ts';
+import { sampleHealth } from '../../plan/health-requests.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { listPagesFailingAtHome } from '../check-smoke-tests.ts';
 import { loadPartners } from '../partners.ts';
-import type { StepContext } from '../../runner/step.ts';
-import { sampleHealth } from '../../plan/health-requests.ts';
 import { doesEntranceFailAtHome } from './entrances.ts';
 
 const SAMPLE_OPTIONS = { timeout_ms: 3_000, checkCount: COUNTED_CHECKS };

@@ -1,14 +1,19 @@
 import { isWriterMove } from '../../../core/data/kinds.ts';
 import { isRescueMove } from '../../../core/operation/entrances.ts';
-import { capitalize } from '../../../core/wording/text.ts';
 import { hasReachedGoal } from '../../../core/operation/goal-state.ts';
 import { toDrillUrl } from '../../../core/plan/drill.ts';
 import { mayMoveOpenTarget } from '../../../core/plan/health/count-checks.ts';
-import { formatFailedPages, listPages, listPagesBrokenByMove, type Page } from '../../../core/plan/health/smoke-tests.ts';
+import {
+  formatFailedPages,
+  listPages,
+  listPagesBrokenByMove,
+  type Page,
+} from '../../../core/plan/health/smoke-tests.ts';
 import { arePagesCold } from '../../../core/steps/diagnosis/gate.ts';
 import { isTargetComplete } from '../../../core/steps/preflight/gate-assessment.ts';
-import { checkPages, doPagesCount } from '../check-smoke-tests.ts';
+import { capitalize } from '../../../core/wording/text.ts';
 import type { StepContext } from '../../runner/step.ts';
+import { checkPages, doPagesCount } from '../check-smoke-tests.ts';
 import { isRescueWaiting } from './other-users.ts';
 
 /** Returns the pages as the target can answer them now. Empty if it may fail them until a later step has run. */

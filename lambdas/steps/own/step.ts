@@ -1,7 +1,7 @@
 import type { OwnStepConfig, OwnStepPoint } from '../../../core/base/config/own-steps.ts';
-import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { buildOwnStepEvent, findOwnStep } from '../../../core/plan/own-steps.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { OwnStepDefinition } from '../../../core/steps/own/definition.ts';
 import type { Decision, Step, StepContext } from '../../runner/step.ts';
 import { callOwnFunction, OWN_CALL_INTERVAL_S, type OwnFunctionAnswer } from './call.ts';

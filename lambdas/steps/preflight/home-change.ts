@@ -13,9 +13,9 @@ import { toPlacement } from '../../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { summarizeUsers } from '../../../core/plan/placement/users.ts';
 import { isHomeUnstoppable } from '../../../core/plan/planned-loss.ts';
-import type { StepContext } from '../../runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { isLaterWaveDown } from '../gate/other-users.ts';
 
 export interface HomeChange {

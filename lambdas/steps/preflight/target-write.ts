@@ -1,11 +1,11 @@
 import { getSide } from '../../../core/base/side.ts';
 import type { IdleWrite } from '../../../core/checks/check.ts';
 import { isRescueMove } from '../../../core/operation/entrances.ts';
-import { capitalize } from '../../../core/wording/text.ts';
 import type { HomeFinding } from '../../../core/plan/placement/topology.ts';
 import { canHoldMove } from '../../../core/steps/diagnosis/gate.ts';
-import type { StepContext } from '../../runner/step.ts';
+import { capitalize } from '../../../core/wording/text.ts';
 import { tryIdleWrite } from '../../plan/idle-write.ts';
+import type { StepContext } from '../../runner/step.ts';
 import type { MoveBlocker } from '../blockers.ts';
 
 const tryTargetWrite = ({ config, configuredApp: app, operation }: StepContext): Promise<IdleWrite | undefined> =>

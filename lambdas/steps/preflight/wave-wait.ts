@@ -1,8 +1,8 @@
-import { formatList } from '../../../core/wording/block-kit.ts';
-import { needsOwnFailback } from '../../../core/operation/groups/wave-stages.ts';
 import type { Note } from '../../../core/events/notes.ts';
+import { needsOwnFailback } from '../../../core/operation/groups/wave-stages.ts';
 import type { PreflightData } from '../../../core/steps/preflight/definition.ts';
 import { isWaitingForWave, listAwaitedMembers, mayWaitForWave } from '../../../core/steps/preflight/wave-wait.ts';
+import { formatList } from '../../../core/wording/block-kit.ts';
 import { loadGroupOperations } from '../../ledger/group-operations.ts';
 import type { Step } from '../../runner/step.ts';
 

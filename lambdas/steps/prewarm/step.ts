@@ -1,10 +1,10 @@
+import { canRequestCount } from '../../../core/approvals/voters.ts';
 import { planCapacityRaise, withMinimumAtDesired } from '../../../core/aws/capacity.ts';
 import type { ClusterObserved, ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import { isArmedRequest } from '../../../core/operation/armed.ts';
-import { canRequestCount } from '../../../core/approvals/voters.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import { isOnlyServerless, isServerless, isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';

@@ -1,9 +1,9 @@
+import { hasGivenUpCall } from '../../../core/approvals/freshness.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getWriterMovement } from '../../../core/data/database-state.ts';
-import { hasGivenUpCall } from '../../../core/approvals/freshness.ts';
-import { isHomeLost } from '../../../core/operation/folds/lost-region.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
+import { isHomeLost } from '../../../core/operation/folds/lost-region.ts';
 import { findApprovedRound } from '../../../core/operation/operation.ts';
 import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/operation/waiting.ts';
 import type { Context } from './call-decision.ts';

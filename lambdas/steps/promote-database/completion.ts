@@ -1,10 +1,10 @@
+import { hasGivenUpCall } from '../../../core/approvals/freshness.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { isDenied } from '../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getWriterKind, isHeadless, isInstanceServing } from '../../../core/data/database-state.ts';
 import { findDatabaseFailure } from '../../../core/data/failed-database.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { hasGivenUpCall } from '../../../core/approvals/freshness.ts';
 import type { Context, CopyProgress, PromotionDecision } from './call-decision.ts';
 import { findCallThatMovedWriter, getCallMethod, hasCalledSwitchover, wasFailoverObserved } from './calls.ts';
 import { getAge_s, getStuckAfter_s } from './stuck.ts';

@@ -1,5 +1,5 @@
-import { decideFence, type FenceAction } from '../../../core/operation/fence/decide.ts';
 import { type FenceObservation, type FenceState, isFenceConfirmed } from '../../../core/events/fence.ts';
+import { decideFence, type FenceAction } from '../../../core/operation/fence/decide.ts';
 import { getLastDecisionTime } from '../../../core/operation/waiting.ts';
 import { findFenceGap } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../runner/step.ts';

@@ -1,10 +1,10 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
-import { decideFence, type FenceDecision } from '../../../core/operation/fence/decide.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/events/fence.ts';
+import { decideFence, type FenceDecision } from '../../../core/operation/fence/decide.ts';
 import { isHomeLost } from '../../../core/operation/folds/lost-region.ts';
 import { isFencing } from '../../../core/operation/intent.ts';
-import type { NewEvent } from '../../../core/events/events.ts';
 import { hasWriterMoveBegun } from '../../../core/operation/stall.ts';
 import { findWritesStoppedAt } from '../../../core/steps/fence/writes-stopped.ts';
 import { doesLossDependOnFence } from '../../../core/steps/promote-database/loss-at-call.ts';

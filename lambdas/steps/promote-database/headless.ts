@@ -8,8 +8,8 @@ import {
   isInstanceStarting,
 } from '../../../core/data/added-instance.ts';
 import { formatInstanceSummary, isInstanceServing } from '../../../core/data/database-state.ts';
-import { isAwaitingInstance } from '../../../core/operation/awaited-instance.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
+import { isAwaitingInstance } from '../../../core/operation/awaited-instance.ts';
 import { getLastDecisionTime } from '../../../core/operation/waiting.ts';
 import type { AwsCallFailure } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';

@@ -1,14 +1,14 @@
+import { findStaleApprovalReason, hasGivenUpCall } from '../../../core/approvals/freshness.ts';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { isDenied } from '../../../core/base/observed.ts';
 import { formatCountNouns } from '../../../core/compute/kinds.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
-import { findStaleApprovalReason, hasGivenUpCall } from '../../../core/approvals/freshness.ts';
-import { getApprovalRule } from '../../../core/approvals/rule.ts';
-import { FENCE_STEP_PARTS } from '../../../core/operation/fence/decide.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
-import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
+import { FENCE_STEP_PARTS } from '../../../core/operation/fence/decide.ts';
 import type { RecordedAct } from '../../../core/operation/folds/recorded-acts.ts';
+import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
 import { formatStoppedRegions } from '../../../core/plan/switches.ts';
 import {
   type FenceVerdict,

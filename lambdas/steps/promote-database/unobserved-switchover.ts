@@ -1,10 +1,10 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { findWriterRegion, isStandalone } from '../../../core/data/database-state.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { formatDuration } from '../../../core/wording/text.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
 import type { Note } from '../../../core/events/notes.ts';
 import { secondsSince } from '../../../core/operation/waiting.ts';
+import { formatDuration } from '../../../core/wording/text.ts';
 import type { StepContext } from '../../runner/step.ts';
 import { findNewestCall, wasFailoverObserved } from './calls.ts';
 

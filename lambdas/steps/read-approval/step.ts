@@ -1,18 +1,18 @@
 import { getApprovalRule } from '../../../core/approvals/rule.ts';
-import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { ApprovalRound } from '../../../core/operation/folds/rounds.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
+import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
 import { toCallFailure } from '../../base/errors.ts';
-import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../runner/paging.ts';
-import { addFailedPages } from '../check-smoke-tests.ts';
-import type { StepDependencies } from '../../runner/dependencies.ts';
-import { recordRoundIfDecided } from '../../runner/round.ts';
-import { requireOperation } from '../../runner/step-events.ts';
 import { withTestWrite } from '../../evidence/test-write.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
+import type { StepDependencies } from '../../runner/dependencies.ts';
+import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../runner/paging.ts';
+import { recordRoundIfDecided } from '../../runner/round.ts';
+import { requireOperation } from '../../runner/step-events.ts';
+import { addFailedPages } from '../check-smoke-tests.ts';
 import { planRepeatedRound } from '../plan-again.ts';
 
 /**

@@ -1,8 +1,8 @@
-import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
-import { readDraft } from '../../../core/operation/folds/drafts.ts';
 import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
 import { getApprovalRule } from '../../../core/approvals/rule.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
+import { readDraft } from '../../../core/operation/folds/drafts.ts';
 import { getCurrentRound } from '../../../core/operation/operation.ts';
 import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';

@@ -1,5 +1,5 @@
-import { decideFence, type FenceAction, type FenceDecision } from '../../../core/operation/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/events/fence.ts';
+import { decideFence, type FenceAction, type FenceDecision } from '../../../core/operation/fence/decide.ts';
 import { secondsSince } from '../../../core/operation/waiting.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import type { ScaleOutData } from '../../../core/steps/scale-out/definition.ts';

@@ -15,13 +15,13 @@ import {
 } from '../../../core/base/check-results.ts';
 import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
 import { formatStopAdvice } from '../../../core/base/controllers.ts';
-import { getElapsed_s } from '../../../core/wording/text.ts';
 import { CHANGE_SHOWS_WITHIN_S } from '../../../core/operation/reverted-changes.ts';
 import {
   canTestCapacity,
   scaleTest as definition,
   findReasonForNoShare,
 } from '../../../core/steps/scale-test/definition.ts';
+import { getElapsed_s } from '../../../core/wording/text.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../runner/step.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';

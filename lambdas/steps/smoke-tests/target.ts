@@ -7,8 +7,8 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { type Observed, unknown } from '../../../core/base/observed.ts';
 import { listBalancedServicesIdleAtZero } from '../../../core/plan/capacity/idle-services.ts';
-import type { StepContext } from '../../runner/step.ts';
 import { isClosedAtHome } from '../../plan/entrances-at-home.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { observeClosedStandby, resolveStandbyAddress } from '../probe-standby.ts';
 
 const HOME_TIMEOUT_MS = 3_000;

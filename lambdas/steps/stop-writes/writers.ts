@@ -1,9 +1,9 @@
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { listSingleWriterTables } from '../../../core/data/stores.ts';
+import type { FenceObservation } from '../../../core/events/fence.ts';
 import type { FenceScope } from '../../../core/operation/fence/decide.ts';
 import { mayRequestsStillRun } from '../../../core/operation/fence/last-requests.ts';
-import type { FenceObservation } from '../../../core/events/fence.ts';
 import { isWorkerService } from '../../../core/plan/capacity/capacity-calls.ts';
 import { awaitsDrain } from '../../../core/plan/one-writer.ts';
 import { observeTargets } from '../../aws/targets.ts';

@@ -1,5 +1,5 @@
-import { findFenceHolder, isFenceLifted } from '../../../core/operation/intent.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import { findFenceHolder, isFenceLifted } from '../../../core/operation/intent.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { unfence as definition } from '../../../core/steps/unfence/definition.ts';

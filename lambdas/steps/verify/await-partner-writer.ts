@@ -1,8 +1,8 @@
 import { isWriterMove } from '../../../core/data/kinds.ts';
 import { isLeaving } from '../../../core/operation/groups/partners.ts';
 import { tryCall } from '../../base/errors.ts';
-import { loadPartners } from '../partners.ts';
 import type { Step, StepContext } from '../../runner/step.ts';
+import { loadPartners } from '../partners.ts';
 
 async function findMovingOwner(context: StepContext): Promise<string | undefined> {
   const partners = await tryCall(loadPartners(context, context.operation, () => true));

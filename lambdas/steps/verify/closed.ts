@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { getStepData } from '../../../core/runner/step-data.ts';
 import { formatClosedName, hasFront } from '../../../core/plan/health/closed.ts';
+import { getStepData } from '../../../core/runner/step-data.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import { resolveFirstAddress } from '../../aws/web.ts';
-import type { StepContext } from '../../runner/step.ts';
 import { HealthObserver } from '../../plan/health-observer.ts';
+import type { StepContext } from '../../runner/step.ts';
 import { observeUserRouting } from '../users.ts';
 
 const TIMEOUT_MS = 3_000;

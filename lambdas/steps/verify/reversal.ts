@@ -1,8 +1,8 @@
 import { findTool, formatStopAdvice } from '../../../core/base/controllers.ts';
 import { hasReachedGoal } from '../../../core/operation/goal-state.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { getStepData } from '../../../core/runner/step-data.ts';
 import { listControllers } from '../../../core/operation/reverted-changes.ts';
+import { getStepData } from '../../../core/runner/step-data.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import type { GoalObservation } from '../goal-state.ts';
 

@@ -1,15 +1,19 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import { didStandbyFailLastCheck } from '../../../core/evidence/watch-findings.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { secondsSince } from '../../../core/operation/waiting.ts';
-import { didStandbyFailLastCheck } from '../../../core/evidence/watch-findings.ts';
 import { ARMED_COOLDOWN_S, type ArmedFacts } from '../../../core/watch/armed/decide.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/watch/debounce.ts';
-import type { Ledger } from '../../ledger/ledger.ts';
 import { readPlacements } from '../../evidence/placement-history.ts';
-import { getLatestReadiness, readLastReadinessRunTime, readReadinessHistory } from '../../evidence/readiness-history.ts';
-import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
+import {
+  getLatestReadiness,
+  readLastReadinessRunTime,
+  readReadinessHistory,
+} from '../../evidence/readiness-history.ts';
 import { loadActiveLocks } from '../../flows/person-locks.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import { loadOperationsBackTo } from '../../ledger/recent-operations.ts';
 
 /**
  * Reads the inputs for deciding on an automatic promote from the ledger, so that a function's invoker cannot forge

@@ -6,11 +6,11 @@ import {
   decideArmedPromote,
   findHoldBeforePlan,
 } from '../../../core/watch/armed/decide.ts';
+import { planOperation, recordDraft } from '../../flows/draft.ts';
+import { requestOperation } from '../../flows/request.ts';
 import type { Dependencies } from '../../ledger/dependencies.ts';
 import { loadOperation } from '../../ledger/ledger.ts';
 import { createOperationId } from '../../ledger/operation-id.ts';
-import { planOperation, recordDraft } from '../../flows/draft.ts';
-import { requestOperation } from '../../flows/request.ts';
 import { readArmedFacts } from './facts.ts';
 
 const toHold = ({ sentence }: Refusal): ArmedDecision => createArmedHold('needs-people', sentence.replace(/\.$/, ''));

@@ -1,6 +1,6 @@
-import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/operation/armed.ts';
 import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
 import { toEvents } from '../../../core/events/events.ts';
+import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/operation/armed.ts';
 import { foldAbort } from '../../../core/operation/folds/abort.ts';
 import { decideVetoWindow } from '../../../core/watch/armed/veto-window.ts';
 import { wakeExecution } from '../../aws/executions.ts';

@@ -1,9 +1,9 @@
+import type { SignedRequest } from '../../../core/slack/inbound.ts';
 import {
   TEST_PAGE_FUNCTION,
   type TestPageRequest,
   type TestPageResult,
 } from '../../../core/watch/test-page/test-page.ts';
-import type { SignedRequest } from '../../../core/slack/inbound.ts';
 import { invokeAsync, invokeMusterFunction } from '../../aws/functions.ts';
 import type { RetryPolicy } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';

@@ -1,5 +1,5 @@
-import { SIDES, type Side } from '../../../core/base/side.ts';
 import { findPauseDecision } from '../../../core/approvals/pause-decision.ts';
+import { SIDES, type Side } from '../../../core/base/side.ts';
 import type { StepState } from '../../../core/operation/folds/steps.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';

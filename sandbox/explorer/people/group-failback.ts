@@ -1,6 +1,6 @@
+import { OPEN_WAVE_ACTION } from '../../../core/groups/failback-list.ts';
 import { findWaveStage } from '../../../core/operation/groups/wave-stages.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { OPEN_WAVE_ACTION } from '../../../core/groups/failback-list.ts';
 import { objectsOf } from '../../../simulator/slack/json.ts';
 import type { View } from '../../../simulator/slack/model.ts';
 import { buttonIn } from '../../../simulator/slack/screen.ts';

@@ -1,5 +1,5 @@
-import type { StepState } from '../../../core/operation/folds/steps.ts';
 import type { PlanChoice } from '../../../core/events/events.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { isOutage } from '../../../core/plan/placement/users.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';

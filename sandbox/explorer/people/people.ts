@@ -1,6 +1,6 @@
 import { findPauseDecision } from '../../../core/approvals/pause-decision.ts';
-import type { StepState } from '../../../core/operation/folds/steps.ts';
 import { isWaveRequest } from '../../../core/events/group-request.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { findWayBack } from '../../../core/steps/diagnosis/way-back.ts';

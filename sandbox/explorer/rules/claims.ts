@@ -1,5 +1,5 @@
-import { type MessageClaims, readMessageClaims } from '../../../core/wording/claims.ts';
 import { NOTHING_NEEDED_TEXT } from '../../../core/slack/messages/left-to-do.ts';
+import { type MessageClaims, readMessageClaims } from '../../../core/wording/claims.ts';
 import { type Json, wordsOf } from '../../../simulator/slack/json.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { shownBy } from '../../rehearsal/seen.ts';

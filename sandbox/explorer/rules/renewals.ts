@@ -1,5 +1,5 @@
-import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { ApprovalRound } from '../../../core/operation/folds/rounds.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { canLoseData } from '../../../core/plan/approval.ts';

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import type { World } from '../../world/world.ts';

@@ -1,5 +1,5 @@
-import type { Operation } from '../../../core/operation/operation.ts';
 import { listVisibleSteps } from '../../../core/flows/describe.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { planWithChanges, planWithoutChanges } from '../../../simulator/aws/services/codebuild/outcomes.ts';
 import type { View } from '../../../simulator/slack/model.ts';
 import type { World } from '../../world/world.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { formatRefusal } from '../../../core/base/refusals.ts';
 import { createVotingContext } from '../../../core/approvals/quorum.ts';
 import { evaluateVote } from '../../../core/approvals/votes.ts';
+import { formatRefusal } from '../../../core/base/refusals.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { refuseAlreadyRunning } from '../../../lambdas/flows/operation-lock.ts';
 import { noReturnAt } from '../../lambdas/reconciler/operations.ts';

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
+import { checkDeletionQuorum } from '../../../core/approvals/deletion-quorum.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
+import { listEligibleApprovers } from '../../../core/approvals/voters.ts';
+import { evaluateVote } from '../../../core/approvals/votes.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import {
   checkOwnApprovers,
   findOwnApproverWarnings,
   findOwnRequesterWarnings,
 } from '../../../core/config/approvers.ts';
-import { checkDeletionQuorum } from '../../../core/approvals/deletion-quorum.ts';
-import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
-import { createTerms } from '../../../core/plan/terms.ts';
-import { listEligibleApprovers } from '../../../core/approvals/voters.ts';
-import { evaluateVote } from '../../../core/approvals/votes.ts';
 import type { VoteChoice } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
+import { createTerms } from '../../../core/plan/terms.ts';
 import { stepActing } from '../../lambdas/steps/fixture.ts';
 import { FAILOVER } from '../acts.ts';
 import {

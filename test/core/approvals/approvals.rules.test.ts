@@ -1,10 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
-import {
-  createVotingContext,
-  evaluateQuorum,
-  listRemainingApprovers,
-} from '../../../core/approvals/quorum.ts';
+import { evaluateGate, getPauseDeadline, hasQuorum } from '../../../core/approvals/gate.ts';
+import { createVotingContext, evaluateQuorum, listRemainingApprovers } from '../../../core/approvals/quorum.ts';
 import { formatSingleApproverWarning, getApprovalRule } from '../../../core/approvals/rule.ts';
 import {
   findSoloVote,
@@ -12,14 +8,14 @@ import {
   getSoloApprovalAllowedAt,
   haveAllPagesFailed,
 } from '../../../core/approvals/solo-approval.ts';
-import type { Terms } from '../../../core/plan/terms.ts';
 import { checkTypedConfirmation } from '../../../core/approvals/typed-confirmation.ts';
 import { canRequestCount } from '../../../core/approvals/voters.ts';
 import { checkCanStop, evaluateVote, type VoteRequest } from '../../../core/approvals/votes.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
-import { evaluateGate, getPauseDeadline, hasQuorum } from '../../../core/approvals/gate.ts';
+import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
+import type { Terms } from '../../../core/plan/terms.ts';
 import { FAILOVER } from '../acts.ts';
 import {
   buildPlanAndFacts,

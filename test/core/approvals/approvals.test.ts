@@ -1,19 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { createVotingContext, evaluateQuorum, formatRemainingApprovers } from '../../../core/approvals/quorum.ts';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import { evaluateVote, type VoteRequest } from '../../../core/approvals/votes.ts';
 import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { checkRole, checkSlackAccount, findIdentity } from '../../../core/base/people.ts';
-import {
-  createVotingContext,
-  evaluateQuorum,
-  formatRemainingApprovers,
-} from '../../../core/approvals/quorum.ts';
-import { getApprovalRule } from '../../../core/approvals/rule.ts';
-import { createTerms } from '../../../core/plan/terms.ts';
-import { evaluateVote, type VoteRequest } from '../../../core/approvals/votes.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import { getOperationConfig } from '../../../core/operation/self-test.ts';
+import { createTerms } from '../../../core/plan/terms.ts';
 import { createSelfTestPlan } from '../../../core/status/self-test/self-test.ts';
 import { FAILOVER } from '../acts.ts';
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { EventData, NewEvent } from '../../../core/events/events.ts';
 import { evaluateGate, hasQuorum } from '../../../core/approvals/gate.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { EventData, NewEvent } from '../../../core/events/events.ts';
 import { FAILOVER } from '../acts.ts';
 import {
   approvedOperation,

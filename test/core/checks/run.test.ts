@@ -5,14 +5,14 @@ import { type CheckContext, ReadError, type ReadRequest } from '../../../core/ch
 import { runCheck } from '../../../core/checks/run.ts';
 import { withZoneRoles } from '../../../core/checks/zone-reader.ts';
 import { EMPTY_READINESS, type Readiness } from '../../../core/events/readiness.ts';
-import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { applyCheckResults } from '../../../core/readiness/ready.ts';
-import { findRecordObstacles } from '../../../core/watch/record-obstacles.ts';
 import { readHostedZone } from '../../../core/traffic/read-records.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
+import { findRecordObstacles } from '../../../core/watch/record-obstacles.ts';
+import { getShop, HOME, STANDBY } from '../fixture.ts';
 import { HEALTHY_ANSWERS } from '../readiness/healthy.ts';
 import { type Answers, fakeAnswers, NOW } from '../readiness/world.ts';
-import { getShop, HOME, STANDBY } from '../fixture.ts';
 
 const NAMES = ['shop', 'api', 'admin'];
 const toHost = (name: string, region: string): string => `${name}.${region}.elb.amazonaws.com`;

@@ -4,8 +4,8 @@ import type { LastWriter } from '../../../core/base/last-writer.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { type DisputeFacts, findDispute, parseKeptDatabase, settleDispute } from '../../../core/data/dispute.ts';
-import { checkWriterRuns } from '../../../core/data/writer-status.ts';
 import { findNewestData, isStandbyDisposable } from '../../../core/data/newest-data.ts';
+import { checkWriterRuns } from '../../../core/data/writer-status.ts';
 import { getShop, START_TIME, timeAt } from '../fixture.ts';
 
 const APP = getShop();

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import { toCanonicalJson } from '../../../core/base/canonical.ts';
-import { serializeEvent } from '../../../core/ledger/chain.ts';
 import type { LedgerRecord } from '../../../core/events/events.ts';
+import { serializeEvent } from '../../../core/ledger/chain.ts';
 import { findChainFault } from '../../../core/ledger/stored.ts';
 import { foldOperation } from '../../../core/operation/operation.ts';
 import { FAILOVER, PUT_FLAG } from '../acts.ts';

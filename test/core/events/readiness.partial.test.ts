@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
 import { PARTIAL_CHECK_IDS, type ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import {
   EMPTY_READINESS,
   type Readiness,
@@ -10,12 +9,13 @@ import {
 } from '../../../core/events/readiness.ts';
 import { formatRescueAnswer } from '../../../core/evidence/verdict/format.ts';
 import { judgeReadiness } from '../../../core/evidence/verdict/verdict.ts';
-import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { NO_FINDINGS, type WatchFindings } from '../../../core/plan/assessment/watch-findings.ts';
+import { renderApprovalModal } from '../../../core/slack/messages/confirm.ts';
 import { buildUnknownSelfTestStatus } from '../../../core/status/self-test.ts';
 import { formatStatusDetails } from '../../../core/status/status-message.ts';
 import { formatShortStatus } from '../../../core/status/status-short-message.ts';
-import { NO_FINDINGS, type WatchFindings } from '../../../core/plan/assessment/watch-findings.ts';
-import { renderApprovalModal } from '../../../core/slack/messages/confirm.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { buildTopology, getShop, START_TIME } from '../fixture.ts';
 import { requestedPromote, TEAM_CONFIG } from '../messages-world.ts';
 import { formatShopBoard, observeShop } from '../status-world.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { addToDrillResults, listDrillFailures, NO_DRILL_RESULTS } from '../../../core/evidence/drill-results.ts';
-import type { NewEvent } from '../../../core/events/events.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import type { DrillResults } from '../../../core/events/standby-evidence.ts';
+import { addToDrillResults, listDrillFailures, NO_DRILL_RESULTS } from '../../../core/evidence/drill-results.ts';
 import { listMoveReasons } from '../../../core/evidence/verdict/move-reasons.ts';
 import { listSteps } from '../../../core/flows/registry.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { planDrill } from '../../../core/plan/drill.ts';
 import {
   buildPlanAndFacts,

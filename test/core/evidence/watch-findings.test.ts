@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { EventData, NewEvent } from '../../../core/events/events.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { foldWatchFindings } from '../../../core/evidence/watch-findings.ts';
-import { collectWatchEvidence } from '../../../core/watch/availability.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
+import { collectWatchEvidence } from '../../../core/watch/availability.ts';
 import { approvedOperation, chainEvents, eventAt, getShop, timeAt } from '../fixture.ts';
 import { buildCountedPlacement, buildPlacement, HOME, STANDBY } from '../placements.ts';
 

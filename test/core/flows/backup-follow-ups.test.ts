@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../core/operation/operation.ts';
-import { formatGroupDeadlines, formatGroupEndLines } from '../../../core/groups/end-lines.ts';
 import { listBackupFollowUps } from '../../../core/flows/backup-follow-ups.ts';
+import { formatGroupDeadlines, formatGroupEndLines } from '../../../core/groups/end-lines.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { formatPlainSummary, renderNotificationReply, renderRootMessage } from '../../../core/slack/messages/root.ts';
-import { buildPromote } from '../report/lost-rows-promote.ts';
 import { TEAM_CONFIG } from '../messages-world.ts';
+import { buildPromote } from '../report/lost-rows-promote.ts';
 
 const FRIDAY = '2026-11-20T23:30:00.000Z';
 const MONDAY = '2026-11-23T09:00:00.000Z';

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../../core/config/parse.ts';
+import { describeSteps } from '../../../core/flows/describe.ts';
+import { hashPlan } from '../../../core/plan/plan.ts';
 import { createTerms, hashTerms } from '../../../core/plan/terms.ts';
 import { HELPERS_BASH } from '../../../core/runbook/bash/helpers.ts';
 import { renderOwnStepsBash } from '../../../core/runbook/own-steps.ts';
-import { describeSteps } from '../../../core/flows/describe.ts';
-import { hashPlan } from '../../../core/plan/plan.ts';
 import { buildPlanAndFacts, buildTestConfig, EXAMPLE_YAML, getShop, hashText } from '../fixture.ts';
 
 const withSteps = (steps: object) =>

@@ -3,12 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { KIND_TRAITS, OPERATION_KINDS, parseOperationKind } from '../../../core/base/kinds.ts';
 import { getStepRules } from '../../../core/base/step-rules.ts';
 import { listVisibleSteps } from '../../../core/flows/describe.ts';
-import {
-  getStepDefinition,
-  listSteps,
-  OPERATION_DEFINITIONS,
-  STEP_DEFINITIONS,
-} from '../../../core/flows/registry.ts';
+import { getStepDefinition, listSteps, OPERATION_DEFINITIONS, STEP_DEFINITIONS } from '../../../core/flows/registry.ts';
 import { listCapacityCalls } from '../../../core/plan/capacity/capacity-calls.ts';
 import { buildPlanAndFacts, getShop } from '../fixture.ts';
 import {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { listFollowingMoves } from '../../../core/groups/following-moves.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { requestedPromote, TEAM_CONFIG } from '../messages-world.ts';
 
 const base = requestedPromote().operation();

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { findGroupName } from '../../../core/config/groups.ts';
-import { createTerms } from '../../../core/plan/terms.ts';
 import type { GroupRequest } from '../../../core/events/group-request.ts';
-import { isGroupRound } from '../../../core/operation/groups/groups.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../core/groups/group-message.ts';
 import { renderGroupConfirmation, renderGroupModal } from '../../../core/groups/group-modals.ts';
 import { findLeftOutReason, formatGroupSummary } from '../../../core/groups/lines.ts';
 import { listGroupNotices, listTeamNotices } from '../../../core/groups/notices.ts';
+import { isGroupRound } from '../../../core/operation/groups/groups.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
+import { createTerms } from '../../../core/plan/terms.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { decideWave, isServedOnlyFrom, listUnverifiedApplications } from '../../../core/steps/preflight/waves.ts';

@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  findHeldMembers,
-  formatHeldReason,
-  listNeededPartners,
-} from '../../../core/groups/shared-databases.ts';
+import { findHeldMembers, formatHeldReason, listNeededPartners } from '../../../core/groups/shared-databases.ts';
 import { requestedPromote, TEAM_CONFIG } from '../messages-world.ts';
 
 const { plan, facts } = requestedPromote().operation();

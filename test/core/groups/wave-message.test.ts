@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { findIdentity } from '../../../core/base/people.ts';
-import type { Block } from '../../../core/wording/block-kit.ts';
 import { formatGroupText, renderGroupMessage } from '../../../core/groups/group-message.ts';
 import { renderGroupConfirmation } from '../../../core/groups/group-modals.ts';
 import { formatMemberState } from '../../../core/groups/state.ts';
 import { listQuestions } from '../../../core/status/home-tab/questions.ts';
 import { describeProgress } from '../../../core/watch/move-progress.ts';
+import type { Block } from '../../../core/wording/block-kit.ts';
 import { prepareWave, splitStages, WAVE_ID, type WaveWorld } from '../../lambdas/wave-world.ts';
 
 /** Returns each button's label, and the stage that it answers. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
-import { parseStoredEvent } from '../../../core/ledger/stored.ts';
 import type { Note } from '../../../core/events/notes.ts';
+import { parseStoredEvent } from '../../../core/ledger/stored.ts';
 import { capacityAct, parseResource } from '../acts.ts';
 
 /** What today's version makes of the data of an older event. */

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { getApprovalRule } from '../../../core/approvals/rule.ts';
 import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { findFenceLiftByWriter, hasTrafficPropagated } from '../../../core/operation/fence/lift.ts';
 import {
   findDecidingOperation,
@@ -14,7 +15,6 @@ import {
   isMoveUnderWay,
 } from '../../../core/operation/intent.ts';
 import { foldOperation, type Operation } from '../../../core/operation/operation.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import { findApprovalInvalidation, getTypedConfirmation } from '../../../core/plan/approval.ts';
 import type { PlanResult } from '../../../core/plan/plan.ts';
 import { planUnfence } from '../../../core/plan/unfence.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { hasYetToComeHome } from '../../../core/evidence/earlier-waves.ts';
+import { listBackByHandReasons } from '../../../core/evidence/verdict/back-by-hand.ts';
 import { findFenceHolder, findIntendedRegion } from '../../../core/operation/intent.ts';
 import { type Location, locateApplication } from '../../../core/operation/location.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { listBackByHandReasons } from '../../../core/evidence/verdict/back-by-hand.ts';
+import { describeExternalMove } from '../../../core/reconciler/divergence.ts';
 import { explainStandingHold } from '../../../core/watch/armed/decide.ts';
 import { getWatchContext } from '../../../core/watch/watch-context.ts';
-import { describeExternalMove } from '../../../core/reconciler/divergence.ts';
 import { buildShape } from '../../sim/stories/shape.ts';
 import { getShop } from '../fixture.ts';
 import { endedPromote } from '../messages-world.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Change, OwnStepEvent } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import {
   type DesiredSetting,
   fillMissingValues,

@@ -8,14 +8,14 @@ import {
 } from '../../../core/base/check-results.ts';
 import { known } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
-import { formatResource } from '../../../core/wording/resources.ts';
-import { buildApplicationStatus } from '../../../core/status/application.ts';
-import { formatStatusDetails } from '../../../core/status/status-message.ts';
 import { evaluateDrill, listAllDrillLeftovers } from '../../../core/flows/drill-checks.ts';
 import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { planDrill } from '../../../core/plan/drill.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
+import { buildApplicationStatus } from '../../../core/status/application.ts';
+import { formatStatusDetails } from '../../../core/status/status-message.ts';
 import { scaleTest } from '../../../core/steps/scale-test/definition.ts';
+import { formatResource } from '../../../core/wording/resources.ts';
 import { notAdjusted } from '../acts.ts';
 import { buildTestConfig, buildTopology, eventAt, foldEvents, getShop, listRequestEvents, timeAt } from '../fixture.ts';
 

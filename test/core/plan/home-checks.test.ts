@@ -7,8 +7,8 @@ import { planFailback } from '../../../core/plan/failback.ts';
 import { runHomeChecks } from '../../../core/plan/home-checks.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
 import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
-import { type Answers, fakeAnswers, gone, inStandby, NOW } from '../readiness/world.ts';
 import { buildTopology, getShop } from '../fixture.ts';
+import { type Answers, fakeAnswers, gone, inStandby, NOW } from '../readiness/world.ts';
 import { buildFailbackPlanAndFacts, buildFailbackTopology } from '../way-home.ts';
 
 const buildApp = (...words: ShapeWord[]) => buildShape(words).applications['shop'] ?? getShop();

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
-import { formatLoss } from '../../../core/wording/loss.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { toPastRunMetrics } from '../../../core/report/criteria.ts';
 import { findLagEstimate } from '../../../core/plan/loss-estimate.ts';
 import type { MovePlan } from '../../../core/plan/plan.ts';
+import { toPastRunMetrics } from '../../../core/report/criteria.ts';
 import { formatMeasuredLoss } from '../../../core/slack/messages/measured.ts';
+import { formatLoss } from '../../../core/wording/loss.ts';
 import { buildPlanAndFacts, getShop, observedDatabase, timeAt } from '../fixture.ts';
 import { endedPromote } from '../messages-world.ts';
 

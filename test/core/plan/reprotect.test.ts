@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { checkDeletionQuorum } from '../../../core/approvals/deletion-quorum.ts';
 import type { RdsInstance } from '../../../core/aws/rds-instance.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
@@ -9,7 +10,6 @@ import { SUCCESSOR_TAG } from '../../../core/data/newest-data.ts';
 import { type ReplicaApp, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { FORCED_HOME_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
 import { leaveLaterSettings, toReplicaShape } from '../../../core/data/rds-replica/shape.ts';
-import { checkDeletionQuorum } from '../../../core/approvals/deletion-quorum.ts';
 import { orientAppForRebuild } from '../../../core/plan/direction.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';

@@ -1,24 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import type { Config } from '../../../core/base/config/schema.ts';
-import {
-  createVotingContext,
-  evaluateQuorum,
-  formatRemainingApprovers,
-} from '../../../core/approvals/quorum.ts';
+import { evaluateGate, hasQuorum } from '../../../core/approvals/gate.ts';
+import { createVotingContext, evaluateQuorum, formatRemainingApprovers } from '../../../core/approvals/quorum.ts';
 import { getApprovalRule } from '../../../core/approvals/rule.ts';
-import {
-  areSameTerms,
-  createTerms,
-  getApprovedApp,
-  hashTerms,
-  type Terms,
-} from '../../../core/plan/terms.ts';
 import { canRequestCount } from '../../../core/approvals/voters.ts';
 import { evaluateVote, type VoteRequest } from '../../../core/approvals/votes.ts';
+import type { Config } from '../../../core/base/config/schema.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
-import { evaluateGate, hasQuorum } from '../../../core/approvals/gate.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
+import { areSameTerms, createTerms, getApprovedApp, hashTerms, type Terms } from '../../../core/plan/terms.ts';
 import { FAILOVER } from '../acts.ts';
 import {
   buildPlanAndFacts,

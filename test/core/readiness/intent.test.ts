@@ -1,26 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { type CheckContext, type CheckOutcome, warn } from '../../../core/checks/check.ts';
-import { section } from '../../../core/wording/block-kit.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../core/events/readiness.ts';
-import {
-  findReadinessChanges,
-  markChangesNotified,
-  type ReadinessChanges,
-} from '../../../core/readiness/changes.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { findReadinessChanges, markChangesNotified, type ReadinessChanges } from '../../../core/readiness/changes.ts';
 import { renderReadinessChanges } from '../../../core/readiness/changes-message.ts';
 import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { applyCheckResults, isSameReadiness } from '../../../core/readiness/ready.ts';
 import { listServicesSuspendedByMuster } from '../../../core/readiness/suspended-services.ts';
-import {
-  approvedOperation,
-  buildPlanAndFacts,
-  buildTestConfig,
-  eventAt,
-  getShop,
-  HOME,
-  STANDBY,
-} from '../fixture.ts';
+import { section } from '../../../core/wording/block-kit.ts';
+import { approvedOperation, buildPlanAndFacts, buildTestConfig, eventAt, getShop, HOME, STANDBY } from '../fixture.ts';
 import { HEALTHY_ANSWERS } from './healthy.ts';
 import { type Answers, fakeAnswers, inStandby, NOW } from './world.ts';
 

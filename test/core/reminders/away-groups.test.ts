@@ -5,11 +5,7 @@ import { mergeAwayGroups } from '../../../core/reminders/away-groups.ts';
 import { foldReminders } from '../../../core/reminders/fold.ts';
 import { findLastMoveIssue } from '../../../core/reminders/open-issues.ts';
 import { renderReminderMessage } from '../../../core/reminders/reminder-message.ts';
-import {
-  type ApplicationReminders,
-  assignReminders,
-  findDueReminder,
-} from '../../../core/reminders/round.ts';
+import { type ApplicationReminders, assignReminders, findDueReminder } from '../../../core/reminders/round.ts';
 import { buildTestConfig, getShop } from '../fixture.ts';
 
 const NAMES = ['shop', 'blog', 'orders', 'billing', 'wiki'];

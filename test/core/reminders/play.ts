@@ -1,7 +1,7 @@
 import { addDays, type Day, isInQuietHours, toLocalTime } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { createNextEvent } from '../../../core/ledger/chain.ts';
 import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../core/events/events.ts';
+import { createNextEvent } from '../../../core/ledger/chain.ts';
 import type { PassedDrill } from '../../../core/reminders/due.ts';
 import { foldReminders } from '../../../core/reminders/fold.ts';
 import {

@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RotaTurn } from '../../../core/reminders/fold.ts';
-import {
-  pickNextPerson,
-  pickSuccessor,
-  resolveTurn,
-  type TurnWithStatus,
-} from '../../../core/reminders/turns.ts';
+import { pickNextPerson, pickSuccessor, resolveTurn, type TurnWithStatus } from '../../../core/reminders/turns.ts';
 import { seeded } from '../../../simulator/random.ts';
 import { buildTestConfig } from '../fixture.ts';
 import { Play } from './play.ts';

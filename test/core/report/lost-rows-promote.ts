@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { DatabaseConfig } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { RecordedAct } from '../../../core/operation/folds/recorded-acts.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { endedPromote } from '../messages-world.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import type { EventData } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { listHolds } from '../../../core/runner/holds.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import { stepDone } from '../../lambdas/steps/fixture.ts';
 import { approvedOperation, buildPlanAndFacts, eventAt, HOME, STANDBY, timeAt } from '../fixture.ts';
 import type { Timed } from '../operation/rounds-fixture.ts';

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
-import { unescapeMrkdwn } from '../../../core/wording/block-kit.ts';
 import { COMMANDS, opensCommandModal, parseCommand } from '../../../core/slack/commands.ts';
 import { formatHelp } from '../../../core/slack/help.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
+import { unescapeMrkdwn } from '../../../core/wording/block-kit.ts';
 
 const ONE = ['shop'];
 const TWO = ['shop', 'blog'];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { describeNameMismatch, normalizeTypedName } from '../../../core/base/name-matching.ts';
 import { checkTypedConfirmation } from '../../../core/approvals/typed-confirmation.ts';
+import { describeNameMismatch, normalizeTypedName } from '../../../core/base/name-matching.ts';
 import { buildTargetRegionConfirmation } from '../../../core/plan/approval.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readMessage } from '../../../core/slack/read-message.ts';
 import { COMMANDS } from '../../../core/slack/commands.ts';
+import { readMessage } from '../../../core/slack/read-message.ts';
 
 const read = (text: string) => readMessage(text, ['shop', 'blog'], { all: [['shop', 'blog']] });
 

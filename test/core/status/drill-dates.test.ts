@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
 import type { ApplicationStatus, DrillsStatus, SelfTestStatus } from '../../../core/status/data.ts';
 import { formatNextDrill } from '../../../core/status/drill-dates.ts';
 import { buildDrillsStatus } from '../../../core/status/ledger-records.ts';
 import { formatDrills } from '../../../core/status/status-ledger-message.ts';
 import { formatShortStatus } from '../../../core/status/status-short-message.ts';
-import { NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
 import { TEAM_CONFIG } from '../messages-world.ts';
 import { buildShopStatus, loseHomeOnly } from '../status-world.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { formatStatusDetails } from '../../../core/status/status-message.ts';
 import type { Probe } from '../../../core/plan/placement/home.ts';
 import type { Topology } from '../../../core/plan/placement/topology.ts';
+import { formatStatusDetails } from '../../../core/status/status-message.ts';
 import {
   endedPromote,
   requestedPromote,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { Note } from '../../../core/events/notes.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { decidePartnerWait, mayWaitForPartners } from '../../../core/steps/partner-meeting.ts';
 import { approvedOperation, buildPlanAndFacts, buildTestConfig, eventAt, STANDBY, timeAt } from '../fixture.ts';
 

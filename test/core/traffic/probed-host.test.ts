@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { type CheckContext, type CheckOutcome, ReadError } from '../../../core/checks/check.ts';
 import { checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
-import { fakeAnswers, NOW } from '../readiness/world.ts';
 import { getShop } from '../fixture.ts';
+import { fakeAnswers, NOW } from '../readiness/world.ts';
 
 const { traffic } = getShop();
 const [HOME, STANDBY] = [traffic.home.target, traffic.standby.target];

@@ -3,8 +3,8 @@ import type { CheckContext } from '../../../core/checks/check.ts';
 import { readTrafficRecords } from '../../../core/traffic/read-records.ts';
 import { checkRecordHealthChecks, checkRoutingHealthChecks } from '../../../core/traffic/record-health.ts';
 import { checkCalculatedHealthCheck } from '../../../core/traffic/stop/checks.ts';
-import { fakeAnswers, NOW } from '../readiness/world.ts';
 import { buildTestConfig } from '../fixture.ts';
+import { fakeAnswers, NOW } from '../readiness/world.ts';
 
 const { shop, blog } = buildTestConfig().applications;
 if (shop === undefined || blog === undefined) throw new Error('muster.yaml lacks an application');

@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EntranceNews } from '../../../core/watch/entrance-news.ts';
-import {
-  formatEntrancePage,
-  listResolvedPages,
-  listStillPaged,
-} from '../../../core/watch/entrance-pages.ts';
+import { formatEntrancePage, listResolvedPages, listStillPaged } from '../../../core/watch/entrance-pages.ts';
 import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { buildTestConfig, timeAt } from '../fixture.ts';
 

@@ -1,13 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import {
-  chooseEntranceNews,
-  formatEntranceNews,
-  listEntranceChanges,
-} from '../../../core/watch/entrance-news.ts';
-import { type EntranceAnswer, updateEntrance } from '../../../core/watch/entrances.ts';
 import { judgeUsers, NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
 import type { EntranceHealth } from '../../../core/plan/health/entrance-health.ts';
+import { chooseEntranceNews, formatEntranceNews, listEntranceChanges } from '../../../core/watch/entrance-news.ts';
+import { type EntranceAnswer, updateEntrance } from '../../../core/watch/entrances.ts';
 import { getShop, timeAt } from '../fixture.ts';
 
 const app: ApplicationConfig = { ...getShop(), services: [] };

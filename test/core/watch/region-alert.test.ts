@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { SLACK_LIMITS } from '../../../core/wording/block-kit.ts';
+import { summarizeUsers } from '../../../core/plan/placement/users.ts';
 import { type AlertMember, getSharingKey, isAnsweredBy } from '../../../core/watch/alert-members.ts';
 import { collectWatchEvidence } from '../../../core/watch/availability.ts';
 import { describeProgress } from '../../../core/watch/move-progress.ts';
 import type { AvailabilityChange } from '../../../core/watch/notifications.ts';
 import { formatListReply, hasNewApprovers, renderAlert } from '../../../core/watch/region-alert.ts';
-import { summarizeUsers } from '../../../core/plan/placement/users.ts';
+import { SLACK_LIMITS } from '../../../core/wording/block-kit.ts';
 import { readRowClaims } from '../../../sandbox/explorer/rules/claims.ts';
 import {
   APPROVING_VOTES,

@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import {
-  findReplicationUpdate,
-  type LaggingReplica,
-  withOpenRebuild,
-} from '../../../core/watch/replication.ts';
+import { findReplicationUpdate, type LaggingReplica, withOpenRebuild } from '../../../core/watch/replication.ts';
 
 const AT = '2026-11-20T03:00:00.000Z';
 const carts: LaggingReplica = { what: 'table carts', says: 'no replication', fix: 'x' };

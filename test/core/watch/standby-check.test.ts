@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { assessStandby, type StandbyCheck } from '../../../core/watch/standby-check.ts';
 import { CLOSED_CODE, UNREAD_TARGETS_TEXT } from '../../../core/plan/health/closed.ts';
 import type { Placement, RegionPlacement } from '../../../core/plan/placement/placement.ts';
+import { assessStandby, type StandbyCheck } from '../../../core/watch/standby-check.ts';
 import { getShop, timeAt } from '../fixture.ts';
 import { buildPlacement, type PlacementScene, STANDBY, withRegion } from '../placements.ts';
 

@@ -1,18 +1,10 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
-import { readMessageClaims } from '../../../core/wording/claims.ts';
-import {
-  type Availability,
-  buildAvailabilityChange,
-  collectWatchEvidence,
-} from '../../../core/watch/availability.ts';
-import type { AvailabilityChange } from '../../../core/watch/notifications.ts';
-import {
-  formatGroupPagerLine,
-  formatOutagePagerText,
-  renderWatchMessage,
-} from '../../../core/watch/watch-message.ts';
 import { summarizeUsers } from '../../../core/plan/placement/users.ts';
+import { type Availability, buildAvailabilityChange, collectWatchEvidence } from '../../../core/watch/availability.ts';
+import type { AvailabilityChange } from '../../../core/watch/notifications.ts';
+import { formatGroupPagerLine, formatOutagePagerText, renderWatchMessage } from '../../../core/watch/watch-message.ts';
+import { readMessageClaims } from '../../../core/wording/claims.ts';
 import { buildTestConfig, getShop, timeAt } from '../fixture.ts';
 import { renderAsText } from '../messages-text.ts';
 import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../placements.ts';

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../core/events/events.ts';
 import { createNextPlacementRecord, type RecordedPlacement } from '../../../core/evidence/placement-history.ts';
+import { findDetectedOutage } from '../../../core/steps/report/detected-outage.ts';
 import { parseAlerts } from '../../../core/watch/alerts.ts';
 import {
   AVAILABILITIES,
@@ -15,7 +16,6 @@ import {
   findUnpostedWatchEvent,
   getBelievedAvailability,
 } from '../../../core/watch/notifications.ts';
-import { findDetectedOutage } from '../../../core/steps/report/detected-outage.ts';
 import { buildTestConfig, getShop } from '../fixture.ts';
 import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../placements.ts';
 

@@ -2,15 +2,9 @@ import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { toTerminalText } from '../../../client/markup.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
-import {
-  formatBold,
-  quoteFix,
-  quotePerson,
-  quoteText,
-  unescapeMrkdwn,
-} from '../../../core/wording/block-kit.ts';
-import { quoteOutcome } from '../../../core/wording/text.ts';
 import { stripMrkdwn } from '../../../core/report/strip-mrkdwn.ts';
+import { formatBold, quoteFix, quotePerson, quoteText, unescapeMrkdwn } from '../../../core/wording/block-kit.ts';
+import { quoteOutcome } from '../../../core/wording/text.ts';
 import { parsePayload } from '../../../lambdas/slack/slack-payloads.ts';
 import type { Html } from '../../../sandbox/browser/html.ts';
 import { mrkdwn } from '../../../sandbox/browser/mrkdwn.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Ledger } from '../../../lambdas/ledger/ledger.ts';
 import { readOutageStartTimes } from '../../../lambdas/evidence/placement-history.ts';
+import type { Ledger } from '../../../lambdas/ledger/ledger.ts';
 import { HOME } from '../../core/fixture.ts';
 
 const ago = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import { withMoveWarning } from '../../../core/evidence/watch-findings.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { judgeUsers, NO_FINDINGS } from '../../../core/plan/assessment/watch-findings.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { summarizeUsers } from '../../../core/plan/placement/users.ts';

@@ -1,9 +1,9 @@
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { evaluateAvailability } from '../../../core/watch/availability.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { summarizeUsers } from '../../../core/plan/placement/users.ts';
+import { evaluateAvailability } from '../../../core/watch/availability.ts';
 import { extractResponseFacts } from '../../../lambdas/aws/response-facts.ts';
 import { sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import { createTimeoutError } from '../../../lambdas/base/errors.ts';

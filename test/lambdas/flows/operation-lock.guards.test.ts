@@ -2,14 +2,13 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { toEvents } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
-import type { Dependencies } from '../../../lambdas/ledger/dependencies.ts';
 import {
   acquireLockOrFindHolder,
   ensureLockHolderExecution,
   findLockHolder,
 } from '../../../lambdas/flows/operation-lock.ts';
 import { passPersonLocks } from '../../../lambdas/flows/person-locks.ts';
-import { decide, FACTS, PLAN, type Timed } from '../../core/operation/rounds-fixture.ts';
+import type { Dependencies } from '../../../lambdas/ledger/dependencies.ts';
 import {
   buildTestConfig,
   foldEvents,
@@ -19,6 +18,7 @@ import {
   STANDBY,
   timeAt,
 } from '../../core/fixture.ts';
+import { decide, FACTS, PLAN, type Timed } from '../../core/operation/rounds-fixture.ts';
 import { fakeAws } from '../aws.ts';
 import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../memory-ledger.ts';
 import { operationEnded } from '../reconciler/operations.ts';

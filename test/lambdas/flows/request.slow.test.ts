@@ -5,13 +5,13 @@ import type { Result } from '../../../core/base/result.ts';
 import type { SlackAccount } from '../../../core/base/slack-account.ts';
 import { createStreamNames } from '../../../core/base/streams.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
-import { loadOperation } from '../../../lambdas/ledger/ledger.ts';
 import {
   acquireLockOrFindHolder,
   ensureLockHolderExecution,
   findLockHolder,
 } from '../../../lambdas/flows/operation-lock.ts';
 import { type RequestInput, requestOperation } from '../../../lambdas/flows/request.ts';
+import { loadOperation } from '../../../lambdas/ledger/ledger.ts';
 import type { RequestContext } from '../../../lambdas/slack/context.ts';
 import type { SlackFailure, SlackResult } from '../../../lambdas/slack/slack.ts';
 import { buildTestConfig, listRequestEvents, OPERATION_ID, timeAt } from '../../core/fixture.ts';

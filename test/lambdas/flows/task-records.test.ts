@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import type { EventData } from '../../../core/events/events.ts';
-import { listLiveSeqs } from '../../../core/ledger/live-events.ts';
 import { listFollowUps } from '../../../core/flows/follow-ups.ts';
+import { listLiveSeqs } from '../../../core/ledger/live-events.ts';
+import { loadTaskRecords } from '../../../lambdas/flows/task-records.ts';
 import { loadOperationsBackTo } from '../../../lambdas/ledger/recent-operations.ts';
 import { updateOperationIndex } from '../../../lambdas/reconciler/operation-index/update.ts';
-import { loadTaskRecords } from '../../../lambdas/flows/task-records.ts';
 import { abortsOf, eventAt, getShop, listRequestEvents, timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger } from '../memory-ledger.ts';
 import { approvedAt, FORCED_PROMOTE, noReturnAt, operationEnded, timeAt_ms } from '../reconciler/operations.ts';

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { createVotingContext, evaluateQuorum } from '../../../core/approvals/quorum.ts';
-import { createTerms } from '../../../core/plan/terms.ts';
 import type { EventData } from '../../../core/events/events.ts';
 import { getCurrentRound } from '../../../core/operation/operation.ts';
+import { createTerms } from '../../../core/plan/terms.ts';
 import type { InboundRequest } from '../../../core/slack/inbound.ts';
 import type { StepDependencies } from '../../../lambdas/runner/dependencies.ts';
 import { requireOperation } from '../../../lambdas/runner/step-events.ts';

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { Message } from '../../../core/wording/block-kit.ts';
 import { GROUP_PAGE_FORMATTERS } from '../../../core/groups/page.ts';
 import { canFailbackWait } from '../../../core/steps/diagnosis/waiting-failback.ts';
-import { pageIfDue } from '../../../lambdas/runner/paging.ts';
+import type { Message } from '../../../core/wording/block-kit.ts';
 import { publishGroup } from '../../../lambdas/groups/publish.ts';
+import { pageIfDue } from '../../../lambdas/runner/paging.ts';
 import { endedPromote } from '../../core/messages-world.ts';
 import { fakeAws } from '../aws.ts';
 import { prepareWave, splitStages, type WaveWorld } from '../wave-world.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createStreamNames, type Stream } from '../../../core/base/streams.ts';
-import { createNextEvent } from '../../../core/ledger/chain.ts';
 import type { LedgerEvent, NewEvent } from '../../../core/events/events.ts';
+import { createNextEvent } from '../../../core/ledger/chain.ts';
 import { foldOperation } from '../../../core/operation/operation.ts';
 import { foldUnlessUnchanged } from '../../../lambdas/ledger/fold-cache.ts';
 import { FAILOVER } from '../../core/acts.ts';

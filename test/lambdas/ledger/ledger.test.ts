@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { createNextEvent, serializeEvent } from '../../../core/ledger/chain.ts';
 import type { LedgerRecord, NewEvent } from '../../../core/events/events.ts';
+import { createNextEvent, serializeEvent } from '../../../core/ledger/chain.ts';
 import { createLedger, loadOperation } from '../../../lambdas/ledger/ledger.ts';
 import { buildPlanAndFacts, castVote, chainEvents, listRequestEvents, OPERATION_ID } from '../../core/fixture.ts';
 import {

@@ -1,9 +1,9 @@
 import { listEntranceApps } from '../../../core/base/config/entrances.ts';
 import type { Side } from '../../../core/base/side.ts';
-import { updateEntrance } from '../../../core/watch/entrances.ts';
 import { ENTRANCE_PLACES, type EntranceHealth } from '../../../core/plan/health/entrance-health.ts';
-import { checkEntrance } from '../../../lambdas/watch/check-entrance.ts';
+import { updateEntrance } from '../../../core/watch/entrances.ts';
 import { listEntranceObjections } from '../../../lambdas/steps/gate/entrances.ts';
+import { checkEntrance } from '../../../lambdas/watch/check-entrance.ts';
 import { buildPlanAndFacts, getShop } from '../../core/fixture.ts';
 import { withApiEntrance } from '../entrances-fixture.ts';
 import { buildStepContext } from '../steps/fixture.ts';

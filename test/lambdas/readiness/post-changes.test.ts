@@ -1,10 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ReadinessFinding } from '../../../core/events/readiness.ts';
-import {
-  findReadinessChanges,
-  markChangesNotified,
-  selectPostedChanges,
-} from '../../../core/readiness/changes.ts';
+import { findReadinessChanges, markChangesNotified, selectPostedChanges } from '../../../core/readiness/changes.ts';
 import { postReadinessChanges } from '../../../lambdas/readiness/post-changes.ts';
 import type { Slack } from '../../../lambdas/slack/slack.ts';
 import { renderAsText } from '../../core/messages-text.ts';

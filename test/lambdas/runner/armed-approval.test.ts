@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { known, unknown } from '../../../core/base/observed.ts';
-import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
 import { createVotingContext } from '../../../core/approvals/quorum.ts';
 import { evaluateVote } from '../../../core/approvals/votes.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { findExcessLossAtCall } from '../../../core/steps/promote-database/loss-at-call.ts';
 import { findArmedObjection } from '../../../lambdas/runner/armed-approval.ts';

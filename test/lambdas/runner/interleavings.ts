@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createStreamNames, type Stream, type StreamKind } from '../../../core/base/streams.ts';
-import { createNextEvent, serializeEvent } from '../../../core/ledger/chain.ts';
 import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../core/events/events.ts';
+import { createNextEvent, serializeEvent } from '../../../core/ledger/chain.ts';
 import type { Ledger } from '../../../lambdas/ledger/ledger.ts';
 
 /**

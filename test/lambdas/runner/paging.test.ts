@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { OperationKind } from '../../../core/base/kinds.ts';
 import { getApprovalRule } from '../../../core/approvals/rule.ts';
+import type { OperationKind } from '../../../core/base/kinds.ts';
 import { formatApprovalPage, PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
 import {
   findDuePage,

@@ -4,7 +4,6 @@ import { getPauseOutlook } from '../../../core/runner/resume.ts';
 import { requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { stopWithoutSecondApproval } from '../../../lambdas/runner/verify-votes.ts';
 import { PUT_FLAG } from '../../core/acts.ts';
-import { ask, decide, type Timed } from '../../core/operation/rounds-fixture.ts';
 import {
   approvedOperation,
   castVote,
@@ -16,6 +15,7 @@ import {
   TERMS,
   timeAt,
 } from '../../core/fixture.ts';
+import { ask, decide, type Timed } from '../../core/operation/rounds-fixture.ts';
 import { stepDone } from '../steps/fixture.ts';
 import { databaseObservedAt, PLANNED_PROMOTE } from '../steps/promotion.ts';
 import { began, from, run, step } from './one-change.ts';

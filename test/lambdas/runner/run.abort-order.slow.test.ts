@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import { createStreamNames, type Stream } from '../../../core/base/streams.ts';
 import type { LedgerRecord, NewEvent } from '../../../core/events/events.ts';
 import { foldOperation, type Operation } from '../../../core/operation/operation.ts';
 import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import { promoteDatabase } from '../../../core/steps/promote-database/definition.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import type { StepDependencies } from '../../../lambdas/runner/dependencies.ts';

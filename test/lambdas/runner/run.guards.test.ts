@@ -1,22 +1,11 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import type { EventData } from '../../../core/events/events.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { EventData } from '../../../core/events/events.ts';
 import { type Attempt, createStepContext } from '../../../lambdas/runner/attempt.ts';
 import { observeAndDecide } from '../../../lambdas/runner/observe.ts';
-import {
-  applyPauseVerdict,
-  endPause,
-  replacePause,
-  withdrawGatePause,
-} from '../../../lambdas/runner/paused.ts';
-import {
-  appendUnlessEnded,
-  finishStep,
-  pauseStep,
-  requireOperation,
-} from '../../../lambdas/runner/step-events.ts';
+import { applyPauseVerdict, endPause, replacePause, withdrawGatePause } from '../../../lambdas/runner/paused.ts';
+import { appendUnlessEnded, finishStep, pauseStep, requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { FAILOVER } from '../../core/acts.ts';
-import type { Timed } from '../../core/operation/rounds-fixture.ts';
 import {
   approvedOperation,
   castVote,
@@ -28,6 +17,7 @@ import {
   STANDBY,
   timeAt,
 } from '../../core/fixture.ts';
+import type { Timed } from '../../core/operation/rounds-fixture.ts';
 import { operationEnded } from '../reconciler/operations.ts';
 import { stepDone } from '../steps/fixture.ts';
 import { callAcceptedAt, databaseObservedAt, PLANNED_PROMOTE } from '../steps/promotion.ts';

@@ -11,14 +11,7 @@ import { runStep } from '../../../lambdas/runner/run.ts';
 import type { Decision, Step } from '../../../lambdas/runner/step.ts';
 import { finishStep, pauseStep, requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { move } from '../../core/acts.ts';
-import {
-  buildPlanAndFacts,
-  castVote,
-  hashText,
-  listRequestEvents,
-  OPERATION_ID,
-  timeAt,
-} from '../../core/fixture.ts';
+import { buildPlanAndFacts, castVote, hashText, listRequestEvents, OPERATION_ID, timeAt } from '../../core/fixture.ts';
 import { clientError } from '../aws.ts';
 import { createMemoryLedger, type MemoryLedger } from '../memory-ledger.ts';
 import { accepted, by, CALL, ended, from, overNow, type Point, STEP, world } from './races-world.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { MUSTER_IDENTITY } from '../../../core/operation/armed.ts';
-import { createTerms } from '../../../core/plan/terms.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
+import { createTerms } from '../../../core/plan/terms.ts';
 import type { Step } from '../../../lambdas/runner/step.ts';
 import { PUT_FLAG } from '../../core/acts.ts';
 import {

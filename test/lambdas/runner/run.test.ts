@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { createTerms, type Terms } from '../../../core/plan/terms.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
+import { createTerms, type Terms } from '../../../core/plan/terms.ts';
 import type { StepDependencies } from '../../../lambdas/runner/dependencies.ts';
 import type { Decision, Step, StepContext } from '../../../lambdas/runner/step.ts';
 import { requireOperation } from '../../../lambdas/runner/step-events.ts';

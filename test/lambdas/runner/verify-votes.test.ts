@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Stream } from '../../../core/base/streams.ts';
-import { getStreamHead, serializeEvent } from '../../../core/ledger/chain.ts';
 import type { LedgerRecord, NewEvent } from '../../../core/events/events.ts';
+import { getStreamHead, serializeEvent } from '../../../core/ledger/chain.ts';
 import { promoteDatabase as definition } from '../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../lambdas/runner/dependencies.ts';
 import { recordRoundIfDecided } from '../../../lambdas/runner/round.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseSlackAccount } from '../../../core/base/slack-account.ts';
-import { postToChannelOrApprovers } from '../../../lambdas/watch/notify.ts';
 import type { Slack } from '../../../lambdas/slack/slack.ts';
+import { postToChannelOrApprovers } from '../../../lambdas/watch/notify.ts';
 import { buildTestConfig } from '../../core/fixture.ts';
 
 test('direct-message alerts skip guests but include approvers whose account lookup fails', async () => {

@@ -6,8 +6,8 @@ import { canStillVote, type RecordedVoters } from '../../../core/base/voters.ts'
 import { observeVoters } from '../../../lambdas/readiness/voters.ts';
 import { checkTerminalAccounts, listTerminalMembers } from '../../../lambdas/slack/terminal-access.ts';
 import { buildTestConfig, timeAt } from '../../core/fixture.ts';
-import { createDirectory, type DirectoryChanges } from '../readiness/directory.ts';
 import { createMemoryLedger } from '../memory-ledger.ts';
+import { createDirectory, type DirectoryChanges } from '../readiness/directory.ts';
 
 const GROUP = 'S0APPROVERS';
 const config = buildTestConfig((raw) => void Object.assign(raw['slack'] as object, { approverGroup: GROUP }));

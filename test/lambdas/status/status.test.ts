@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
 import { unknown } from '../../../core/base/observed.ts';
 import { getCopyFaultsStreamName } from '../../../core/evidence/known-faults.ts';
+import type { resampleHome } from '../../../lambdas/plan/observe.ts';
 import { queryReadiness } from '../../../lambdas/readiness/readiness.ts';
 import { queryStatus } from '../../../lambdas/status/status.ts';
-import type { resampleHome } from '../../../lambdas/plan/observe.ts';
 import { buildTestConfig, buildTopology, getShop, timeAt } from '../../core/fixture.ts';
 import { buildShape } from '../../sim/stories/shape.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';

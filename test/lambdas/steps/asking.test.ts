@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { EventType } from '../../../core/events/events.ts';
-import type { StepResult } from '../../../core/runner/protocol.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
+import type { StepResult } from '../../../core/runner/protocol.ts';
 import { requireOperation } from '../../../lambdas/runner/step-events.ts';
 import { close, getCloseOutcome } from '../../../lambdas/steps/close/step.ts';
 import { confirm } from '../../../lambdas/steps/confirm/step.ts';

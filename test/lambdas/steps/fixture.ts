@@ -1,8 +1,8 @@
 import type { Act } from '../../../core/aws/acts.ts';
 import type { Change } from '../../../core/aws/changes.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import type { EventData } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import type { AwsCallFailure } from '../../../lambdas/base/errors.ts';
 import type { Decision, StepChange } from '../../../lambdas/runner/step.ts';

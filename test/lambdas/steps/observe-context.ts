@@ -1,5 +1,5 @@
-import type { NewEvent } from '../../../core/events/events.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { NewEvent } from '../../../core/events/events.ts';
 import type { StepContext } from '../../../lambdas/runner/step.ts';
 import { OPERATION_ID, timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../memory-ledger.ts';

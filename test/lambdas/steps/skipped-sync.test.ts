@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { StoreObserved } from '../../../core/aws/stores.ts';
 import { known } from '../../../core/base/observed.ts';
-import { formatLoss } from '../../../core/wording/loss.ts';
 import { correctFactsForSkippedSync } from '../../../core/operation/skipped-sync.ts';
 import type { MovePlan } from '../../../core/plan/plan.ts';
+import { formatLoss } from '../../../core/wording/loss.ts';
 import { planAgain } from '../../../lambdas/steps/plan-again.ts';
 import { findSecondApprovalReason } from '../../../lambdas/steps/preflight/step.ts';
 import { computeLargestLoss } from '../../../lambdas/steps/report/loss.ts';

@@ -1,7 +1,7 @@
 import type { SnapshotObserved } from '../../../core/aws/snapshots.ts';
+import type { StepId } from '../../../core/base/step-rules.ts';
 import type { DatabaseDeletion, Rebuild } from '../../../core/data/rebuild.ts';
 import type { ApprovalRound } from '../../../core/operation/folds/rounds.ts';
-import type { StepId } from '../../../core/base/step-rules.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import type { ClusterDetails } from '../../../lambdas/data/database-client.ts';
 import type { StepContext } from '../../../lambdas/runner/step.ts';

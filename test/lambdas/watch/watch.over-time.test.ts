@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { toEvents } from '../../../core/events/events.ts';
-import { areUsersAffected } from '../../../core/watch/notifications.ts';
 import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
+import { areUsersAffected } from '../../../core/watch/notifications.ts';
 import { seeded } from '../../../simulator/random.ts';
 import { timeAt } from '../../core/fixture.ts';
 import { createMemoryLedger } from '../memory-ledger.ts';

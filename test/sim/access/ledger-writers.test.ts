@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Stream } from '../../../core/base/streams.ts';
-import { createNextEvent, serializeEvent } from '../../../core/ledger/chain.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
+import { createNextEvent, serializeEvent } from '../../../core/ledger/chain.ts';
 import { buildLedgerPolicy } from '../../../sandbox/world/policies.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import type { Item } from '../../../simulator/aws/services/dynamodb/values.ts';

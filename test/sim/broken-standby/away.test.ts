@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CheckContext } from '../../../core/checks/check.ts';
-import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { runHomeChecks } from '../../../core/plan/home-checks.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { PROTECTION_GAPS } from '../../../sandbox/rehearsal/scenarios/protection.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';

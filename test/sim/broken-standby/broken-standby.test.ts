@@ -9,10 +9,10 @@ import {
 import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
 import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
 import { judgeReadiness } from '../../../core/evidence/verdict/verdict.ts';
-import { explainStandingHold } from '../../../core/watch/armed/decide.ts';
 import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { formatReadiness } from '../../../core/readiness/readiness-message.ts';
 import { applyCheckResults, runReadinessChecks } from '../../../core/readiness/ready.ts';
+import { explainStandingHold } from '../../../core/watch/armed/decide.ts';
 import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { sharedLoadBalancer } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';

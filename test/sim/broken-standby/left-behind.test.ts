@@ -4,10 +4,10 @@ import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { type CheckContext, ReadError, type ReadRequest } from '../../../core/checks/check.ts';
 import { runCheck } from '../../../core/checks/run.ts';
 import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
-import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { entrancesCheck } from '../../../core/readiness/checks/entrances.ts';
 import { applyCheckResults } from '../../../core/readiness/ready.ts';
 import { listLeftBehindWarnings } from '../../../core/slack/messages/left-behind.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { checkAccount, EC2 } from './account.ts';
 import { API, withApi } from './left-behind.ts';
 

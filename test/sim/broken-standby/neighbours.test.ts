@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig, Config, ServiceConfig } from '../../../core/base/config/schema.ts';
 import { type CheckContext, type ReadAws, ReadError } from '../../../core/checks/check.ts';
-import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { applyCheckResults, runReadinessChecks } from '../../../core/readiness/ready.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { asGroup } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type AccountSetup, checkAccount, EC2 } from './account.ts';

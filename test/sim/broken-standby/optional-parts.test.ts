@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
 import { type CheckContext, type CheckOutcome, type ReadAws, ReadError, warn } from '../../../core/checks/check.ts';
 import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
-import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { applyCheckResults } from '../../../core/readiness/ready.ts';
+import { findHoldingFinding } from '../../../core/watch/armed/holding-findings.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type Account, type AccountSetup, checkAccount, EC2 } from './account.ts';
 

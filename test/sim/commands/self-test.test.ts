@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { beforeAll, describe, expect, type MockInstance, test, vi } from 'vitest';
 import { parseOperationKind } from '../../../core/base/kinds.ts';
+import { STEP_DEFINITIONS } from '../../../core/flows/registry.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { SELF_TEST_USER } from '../../../core/operation/self-test.ts';
 import { SELF_TEST_DOCS_SECTION } from '../../../core/status/self-test/self-test-message.ts';
-import { STEP_DEFINITIONS } from '../../../core/flows/registry.ts';
 import { ANA, CHEN, HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { isTrialCall } from '../../../sandbox/world/harmless-calls.ts';

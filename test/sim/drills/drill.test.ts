@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { parseOperationKind } from '../../../core/base/kinds.ts';
 import { addToDrillResults, NO_DRILL_RESULTS } from '../../../core/evidence/drill-results.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
-import { findFindingsMessage, foldFindings } from '../../../core/report/findings/fold.ts';
 import { listDrillChecks } from '../../../core/flows/drill-checks.ts';
 import { listDrillLeftovers } from '../../../core/flows/drill-leftovers.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
+import { findFindingsMessage, foldFindings } from '../../../core/report/findings/fold.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { DRILL_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 import { offers } from '../../../sandbox/rehearsal/seen.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { foldFindings } from '../../../core/report/findings/fold.ts';
 import { isPassedDrill } from '../../../core/reminders/open-issues.ts';
 import { evaluateCriteria } from '../../../core/report/criteria.ts';
+import { foldFindings } from '../../../core/report/findings/fold.ts';
 import { HOME, STANDBY } from '../../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';
 import { planned } from '../../../sandbox/rehearsal/scenarios/basic.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Config } from '../../../core/base/config/schema.ts';
 import { canOfferAbort } from '../../../core/approvals/open-choices.ts';
+import type { Config } from '../../../core/base/config/schema.ts';
 import { findStoppedCall } from '../../../core/operation/stopped-call.ts';
 import { failMoveCalls } from '../../../sandbox/explorer/faults/failing-database-call.ts';
 import { type Story, tellStory } from '../stories/story.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import type { StepState } from '../../../core/operation/folds/steps.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
 import { STEP_DEFINITIONS } from '../../../core/flows/registry.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { formatPlainSummary } from '../../../core/slack/messages/root.ts';
 import { CHEN, confirmRetry, press, runningOperation, STANDBY, watchFor } from '../../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../../sandbox/rehearsal/scenario.ts';

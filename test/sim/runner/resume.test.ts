@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import type { Operation } from '../../../core/operation/operation.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { loadConfigFile } from '../../../infra/config-file.ts';
 import { failApplication } from '../../../sandbox/explorer/faults/faults.ts';
 import { buildConfig } from '../../../sandbox/explorer/settings/settings.ts';

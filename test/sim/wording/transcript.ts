@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { replaceSlackDatesWithUtc } from '../../../core/wording/text.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { buildReportSections, type ReportSection } from '../../../core/report/sections.ts';
 import { formatReportSummary } from '../../../core/report/summary-message.ts';
 import { DETAILS_ACTION } from '../../../core/slack/messages/end-summary.ts';
+import { replaceSlackDatesWithUtc } from '../../../core/wording/text.ts';
 import { runningOperation } from '../../../sandbox/rehearsal/actions.ts';
 import { readOperationReport } from '../../../sandbox/rehearsal/operation-report.ts';
 import { offers } from '../../../sandbox/rehearsal/seen.ts';

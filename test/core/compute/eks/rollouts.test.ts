@@ -5,8 +5,8 @@ import { EKS_CHECKS } from '../../../../core/compute/eks/checks.ts';
 import { DeploymentSchema } from '../../../../core/compute/eks/objects.ts';
 import { describeWorkload } from '../../../../core/compute/eks/workload.ts';
 import { EMPTY_READINESS } from '../../../../core/events/readiness.ts';
-import { findHoldingFinding } from '../../../../core/watch/armed/holding-findings.ts';
 import { applyCheckResults } from '../../../../core/readiness/ready.ts';
+import { findHoldingFinding } from '../../../../core/watch/armed/holding-findings.ts';
 import { buildShape } from '../../../sim/stories/shape.ts';
 import { timeAt } from '../../fixture.ts';
 

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import { unescapeMrkdwn } from '../../../../core/wording/block-kit.ts';
 import type { StepId } from '../../../../core/base/step-rules.ts';
 import { LASTING_STEPS } from '../../../../core/events/standby-evidence.ts';
-import { formatDrillAdvice, listDrillReasons } from '../../../../core/evidence/verdict/drill-reasons.ts';
 import { joinVerdict } from '../../../../core/events/verdict.ts';
-import { formatReadiness } from '../../../../core/readiness/readiness-message.ts';
+import { formatDrillAdvice, listDrillReasons } from '../../../../core/evidence/verdict/drill-reasons.ts';
 import { listVisibleSteps } from '../../../../core/flows/describe.ts';
+import { formatReadiness } from '../../../../core/readiness/readiness-message.ts';
+import { unescapeMrkdwn } from '../../../../core/wording/block-kit.ts';
 import { listSources } from '../../../contract/sources.ts';
 import { parseConfigOrThrow } from '../../../sim/small-file.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { DAEMON_STOP_HINT } from '../../../../core/aws/capacity.ts';
 import type { ServiceObserved, WorkerObserved } from '../../../../core/aws/topology.ts';
-import { ALL_FENCE_PARTS, decideFence } from '../../../../core/operation/fence/decide.ts';
 import type { FenceObservation } from '../../../../core/events/fence.ts';
+import { ALL_FENCE_PARTS, decideFence } from '../../../../core/operation/fence/decide.ts';
 import { findDecidingOperation, findFenceHolder, isFencing } from '../../../../core/operation/intent.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../../../core/steps/fence/verdict.ts';
 import {

@@ -4,18 +4,18 @@ import type { ListenerBlockState } from '../../../../core/aws/block-rules.ts';
 import { DAEMON_STOP_HINT } from '../../../../core/aws/capacity.ts';
 import type { ServiceObserved, WorkerObserved } from '../../../../core/aws/topology.ts';
 import {
+  type FenceObservation,
+  type FenceState,
+  FenceStateSchema,
+  isFenceConfirmed,
+} from '../../../../core/events/fence.ts';
+import {
   ALL_FENCE_PARTS,
   decideFence,
   type FenceScope,
   isEverythingStopped,
   listLeftRunning,
 } from '../../../../core/operation/fence/decide.ts';
-import {
-  type FenceObservation,
-  type FenceState,
-  FenceStateSchema,
-  isFenceConfirmed,
-} from '../../../../core/events/fence.ts';
 import { withApiEntrance } from '../../../lambdas/entrances-fixture.ts';
 import { buildPlanAndFacts, getShop, HOME, observedService, STANDBY } from '../../fixture.ts';
 import { textContaining } from '../../text-containing.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { GlobalClusterMembership } from '../../../../core/aws/topology.ts';
+import type { Note } from '../../../../core/events/notes.ts';
 import {
   createFenceLiftByTraffic,
   findFenceLiftByWriter,
   hasTrafficPropagated,
 } from '../../../../core/operation/fence/lift.ts';
-import type { Note } from '../../../../core/events/notes.ts';
 import { buildOperation, FORCED_PROMOTE, timeAt_ms } from '../../../lambdas/reconciler/operations.ts';
 import { stepActing } from '../../../lambdas/steps/fixture.ts';
 import { PUT_FLAG } from '../../acts.ts';

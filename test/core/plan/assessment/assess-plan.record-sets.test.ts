@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import { quoteFirstSentence } from '../../../../core/wording/text.ts';
 import { planPromote } from '../../../../core/plan/assessment/assess-plan.ts';
+import { quoteFirstSentence } from '../../../../core/wording/text.ts';
 import { buildTestConfig, buildTopology, getShop } from '../../fixture.ts';
 import { textContaining } from '../../text-containing.ts';
 

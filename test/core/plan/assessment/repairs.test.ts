@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import { isDatabaseDown, isLastingFailure } from '../../../../core/data/database-state.ts';
 import { isTestWriteSafe } from '../../../../core/evidence/test-write.ts';
-import { evaluateAvailability } from '../../../../core/watch/availability.ts';
 import { describeRepairs } from '../../../../core/plan/assessment/repairs.ts';
 import { findOldWriterUse } from '../../../../core/plan/placement/old-writer.ts';
 import { isTargetOutdated, type Placement } from '../../../../core/plan/placement/placement.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
+import { evaluateAvailability } from '../../../../core/watch/availability.ts';
 import { getShop, timeAt } from '../../fixture.ts';
 import { buildPlacement, HOME, type PlacementScene, STANDBY, withRegion } from '../../placements.ts';
 

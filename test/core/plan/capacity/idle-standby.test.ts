@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
+import { describeIdleStandby } from '../../../../core/plan/capacity/idle-standby.ts';
+import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { renderNextButtons } from '../../../../core/status/buttons.ts';
 import { buildAvailabilityChange } from '../../../../core/watch/availability.ts';
 import { formatHeadline } from '../../../../core/watch/watch-message.ts';
-import { describeIdleStandby } from '../../../../core/plan/capacity/idle-standby.ts';
-import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { buildTestConfig, getShop } from '../../fixture.ts';
 import { buildPlacement, HOME, type PlacementScene, STANDBY, withRegion } from '../../placements.ts';
 import { formatShopBoard, observeShop } from '../../status-world.ts';

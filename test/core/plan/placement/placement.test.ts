@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { toUserClaims } from '../../../../core/wording/claims.ts';
 import {
   createNextPlacementRecord,
   isPlacementCurrent,
@@ -9,6 +8,7 @@ import {
 import { CLOSED_CODE } from '../../../../core/plan/health/closed.ts';
 import { isRegionLost } from '../../../../core/plan/placement/placement.ts';
 import { formatWriteNote, summarizeUsers } from '../../../../core/plan/placement/users.ts';
+import { toUserClaims } from '../../../../core/wording/claims.ts';
 import { buildPlanAndFacts, timeAt } from '../../fixture.ts';
 import { buildPlacement, HOME, type PlacementScene, STANDBY } from '../../placements.ts';
 

@@ -5,11 +5,11 @@ import { type CheckContext, PASS, type ReadAws, ReadError } from '../../../../co
 import type { ReadFailureKind } from '../../../../core/checks/finding-ids.ts';
 import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../../core/events/readiness.ts';
 import { judgeReadiness } from '../../../../core/evidence/verdict/verdict.ts';
-import { explainStandingHold } from '../../../../core/watch/armed/decide.ts';
+import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { pagingCheck } from '../../../../core/readiness/checks/paging.ts';
 import { formatReadiness } from '../../../../core/readiness/readiness-message.ts';
 import { applyCheckResults, type CheckRunResults } from '../../../../core/readiness/ready.ts';
-import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
+import { explainStandingHold } from '../../../../core/watch/armed/decide.ts';
 import { getShop, timeAt } from '../../fixture.ts';
 import { buildPlacement, type PlacementScene, STANDBY } from '../../placements.ts';
 

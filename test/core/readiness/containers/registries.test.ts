@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
-import { explainStandingHold } from '../../../../core/watch/armed/decide.ts';
 import { registriesCheck } from '../../../../core/readiness/containers/registries.ts';
+import { explainStandingHold } from '../../../../core/watch/armed/decide.ts';
 import { getShop } from '../../fixture.ts';
 import { HEALTHY_ANSWERS } from '../healthy.ts';
 import { verdicts } from '../world.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/operation/operation.ts';
 import type { StepId } from '../../../../core/base/step-rules.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { renderDetailsModal } from '../../../../core/report/details/details-modal.ts';
 import { parseCommand } from '../../../../core/slack/commands.ts';
 import { formatHelp } from '../../../../core/slack/help.ts';

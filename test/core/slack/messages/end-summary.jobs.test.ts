@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import type { Operation } from '../../../../core/operation/operation.ts';
 import { formatGroupEndLines } from '../../../../core/groups/end-lines.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { renderReportMarkdown } from '../../../../core/report/markdown.ts';
 import { buildReport } from '../../../../core/report/report.ts';
-import { describeEnd } from '../../../../core/terminal/operation-screen.ts';
 import { summarizeEnd } from '../../../../core/slack/messages/end-summary.ts';
 import { formatJobsLines } from '../../../../core/slack/messages/measured.ts';
+import { describeEnd } from '../../../../core/terminal/operation-screen.ts';
 import { buildTestConfig, getShop, hashText } from '../../fixture.ts';
 import { buildPromote, jobsNoted, SHOP_WITH_QUEUE } from '../../jobs.ts';
 import { endedPromote } from '../../messages-world.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { EventData, LedgerEvent, NewEvent } from '../../../../core/events/events.ts';
-import type { Operation } from '../../../../core/operation/operation.ts';
 import { listFollowUps } from '../../../../core/flows/follow-ups.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { formatFollowUp } from '../../../../core/slack/messages/follow-ups.ts';
 import { buildOperation, fenceLiftedAt, promoted } from '../../../lambdas/reconciler/operations.ts';
 import { stepDone } from '../../../lambdas/steps/fixture.ts';

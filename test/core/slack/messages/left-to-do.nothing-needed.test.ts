@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Operation } from '../../../../core/operation/operation.ts';
-import type { Note } from '../../../../core/events/notes.ts';
 import type { StepId } from '../../../../core/base/step-rules.ts';
+import type { Note } from '../../../../core/events/notes.ts';
 import { formatActionHint, formatGroupEndLines } from '../../../../core/groups/end-lines.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { NOTHING_NEEDED_TEXT } from '../../../../core/slack/messages/left-to-do.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { endedPromote, type OperationStreams, TEAM_CONFIG } from '../../messages-world.ts';

@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import { refuse } from '../../../../core/base/refusals.ts';
+import { renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
+import { renderPlanModal, renderReasonModal } from '../../../../core/slack/messages/modals.ts';
+import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
+import { buildThreadUpdate, packThreadLines } from '../../../../core/slack/messages/thread.ts';
+import { renderRefusalModal } from '../../../../core/slack/messages/view.ts';
+import { formatStatusDetails } from '../../../../core/status/status-message.ts';
 import {
   type Message,
   type ModalView,
@@ -10,12 +16,6 @@ import {
   toFallbackMessage,
   truncateMrkdwn,
 } from '../../../../core/wording/block-kit.ts';
-import { formatStatusDetails } from '../../../../core/status/status-message.ts';
-import { renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
-import { renderPlanModal, renderReasonModal } from '../../../../core/slack/messages/modals.ts';
-import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
-import { buildThreadUpdate, packThreadLines } from '../../../../core/slack/messages/thread.ts';
-import { renderRefusalModal } from '../../../../core/slack/messages/view.ts';
 import { complaintsOfBlocks, complaintsOfView } from '../../../../simulator/slack/blocks.ts';
 import {
   NONCE,

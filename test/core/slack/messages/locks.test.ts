@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { unescapeMrkdwn } from '../../../../core/wording/block-kit.ts';
-import { listDeviations } from '../../../../core/report/report.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
+import { listDeviations } from '../../../../core/report/report.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderLockOverride } from '../../../../core/slack/messages/locks.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
+import { unescapeMrkdwn } from '../../../../core/wording/block-kit.ts';
 import { locked, set } from '../../locks.ts';
 import { renderAsText } from '../../messages-text.ts';
 import { OperationStreams, requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';

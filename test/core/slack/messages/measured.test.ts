@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { unknown } from '../../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
 import { NO_STORE_REASON } from '../../../../core/data/stores.ts';
-import { formatLossShort } from '../../../../core/wording/loss.ts';
 import { formatLossSentence, formatMeasuredLoss } from '../../../../core/slack/messages/measured.ts';
+import { formatLossShort } from '../../../../core/wording/loss.ts';
 
 const lost = (loss: StoreLoss['loss'], rpo_s: number | null, name = 'carts'): StoreLoss => ({
   kind: 'dynamodb-table',

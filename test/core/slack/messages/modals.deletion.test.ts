@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import { formatNoAbortNotice } from '../../../../core/wording/text.ts';
 import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { formatDecisionLines } from '../../../../core/slack/messages/decision.ts';
 import { renderPlanModal } from '../../../../core/slack/messages/modals.ts';
+import { formatNoAbortNotice } from '../../../../core/wording/text.ts';
 import { getShop } from '../../fixture.ts';
 import { renderAsText } from '../../messages-text.ts';
 import { requestedPromote, TEAM_CONFIG } from '../../messages-world.ts';

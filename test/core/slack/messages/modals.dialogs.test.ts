@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { checkSingleApprover } from '../../../../cli/doctor/approval-rules.ts';
 import { refuse } from '../../../../core/base/refusals.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
-import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../../core/wording/text.ts';
 import { describeSteps } from '../../../../core/flows/describe.ts';
 import { formatSourceRegionDependencies } from '../../../../core/plan/assessment/needs.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../../core/slack/messages/confirm.ts';
 import {
   renderAllStepsModal,
@@ -15,6 +14,7 @@ import {
 } from '../../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { renderRefusalModal } from '../../../../core/slack/messages/view.ts';
+import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../../core/wording/text.ts';
 import { renderAsText } from '../../messages-text.ts';
 import {
   choicesOf,

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { refuse } from '../../../../core/base/refusals.ts';
 import { err, ok } from '../../../../core/base/result.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
 import type { PlanChoice } from '../../../../core/events/events.ts';
-import { buildPlanData } from '../../../../core/status/plan.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
 import { formatPlanPreview, formatPlanRefusal } from '../../../../core/slack/messages/plan.ts';
+import { buildPlanData } from '../../../../core/status/plan.ts';
 import { choicesOf, TEAM_CONFIG, type TopologyScene } from '../../messages-world.ts';
 
 const AT = '2026-11-20T23:14:00.000Z';

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import type { FailedAdjustment } from '../../../../core/aws/changes.ts';
 import { createFailedCheck, type DrillStepCheck } from '../../../../core/base/check-results.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
-import type { Operation } from '../../../../core/operation/operation.ts';
 import type { StepId } from '../../../../core/base/step-rules.ts';
-import { toLedgerExportLine } from '../../../../core/report/export.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
+import { toLedgerExportLine } from '../../../../core/report/export.ts';
 import { formatNextActionAdvice } from '../../../../core/slack/messages/next-command.ts';
 import { formatEndedLines } from '../../../../core/slack/messages/root-ended.ts';
 import {

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { evaluateGate } from '../../../../core/approvals/gate.ts';
+import { createVotingContext, evaluateQuorum } from '../../../../core/approvals/quorum.ts';
+import { getSoloApprovalAllowedAt } from '../../../../core/approvals/solo-approval.ts';
+import { evaluateVote } from '../../../../core/approvals/votes.ts';
 import { formatConfigProblem } from '../../../../core/base/config/problem.ts';
 import type { Config } from '../../../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../../../core/base/kinds.ts';
 import { parseConfig } from '../../../../core/config/parse.ts';
-import { createVotingContext, evaluateQuorum } from '../../../../core/approvals/quorum.ts';
-import { getSoloApprovalAllowedAt } from '../../../../core/approvals/solo-approval.ts';
-import { createTerms, getConfiguredApprovalRule } from '../../../../core/plan/terms.ts';
-import { evaluateVote } from '../../../../core/approvals/votes.ts';
 import { getCurrentRound, type Operation } from '../../../../core/operation/operation.ts';
-import { evaluateGate } from '../../../../core/approvals/gate.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
+import { createTerms, getConfiguredApprovalRule } from '../../../../core/plan/terms.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { evaluateGate } from '../../../../core/approvals/gate.ts';
 import { createVotingContext } from '../../../../core/approvals/quorum.ts';
 import { evaluateVote } from '../../../../core/approvals/votes.ts';
 import { getCurrentRound } from '../../../../core/operation/operation.ts';
-import { evaluateGate } from '../../../../core/approvals/gate.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
 import { buttonsOf } from '../../messages-text.ts';

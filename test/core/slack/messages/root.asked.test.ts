@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { toFallbackMessage } from '../../../../core/wording/block-kit.ts';
-import { formatLossShort } from '../../../../core/wording/loss.ts';
-import { getGenericMethodTitle } from '../../../../core/wording/text.ts';
 import { getCurrentRound } from '../../../../core/operation/operation.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { formatApprovalPage } from '../../../../core/slack/messages/page.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../../core/slack/messages/thread.ts';
+import { toFallbackMessage } from '../../../../core/wording/block-kit.ts';
+import { formatLossShort } from '../../../../core/wording/loss.ts';
+import { getGenericMethodTitle } from '../../../../core/wording/text.ts';
 import { listSources } from '../../../contract/sources.ts';
 import { buttonsOf, renderAsText } from '../../messages-text.ts';
 import {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { context, header, section } from '../../../../core/wording/block-kit.ts';
-import { toMessage } from '../../../../core/wording/message.ts';
 import { renderClosedPauseReply } from '../../../../core/slack/messages/pause-reply.ts';
 import { formatPlainSummary, renderRootMessage } from '../../../../core/slack/messages/root.ts';
+import { context, header, section } from '../../../../core/wording/block-kit.ts';
+import { toMessage } from '../../../../core/wording/message.ts';
 import { endedPromote, TEAM_CONFIG } from '../../messages-world.ts';
 
 const streams = endedPromote({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../../core/operation/operation.ts';
-import { renderWatchMessage } from '../../../../core/watch/watch-message.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
+import { renderWatchMessage } from '../../../../core/watch/watch-message.ts';
 import { getShop } from '../../fixture.ts';
 import { requestedPromote, runningPromote, TEAM_CONFIG } from '../../messages-world.ts';
 

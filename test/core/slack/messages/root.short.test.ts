@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../../core/data/aurora-global/moves.ts';
 import type { StoreLoss } from '../../../../core/data/store.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
-import { context, section } from '../../../../core/wording/block-kit.ts';
 import type { Plan } from '../../../../core/plan/plan.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
 import { renderApprovalModal } from '../../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { withFootnote } from '../../../../core/slack/messages/root-footer.ts';
+import { context, section } from '../../../../core/wording/block-kit.ts';
 import { hiddenButtons } from '../../../../sandbox/rehearsal/invariants/people-are-called.ts';
 import { dialogFaults, messageFaults } from '../../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import type { Message, View } from '../../../../simulator/slack/model.ts';

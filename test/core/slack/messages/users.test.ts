@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
-import { readMessageClaims } from '../../../../core/wording/claims.ts';
-import { formatNoAbortNotice, formatPlannedNoReturn } from '../../../../core/wording/text.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { describeRemainingOutage, describeUsers } from '../../../../core/slack/messages/users.ts';
 import { describeUsersAtEnd } from '../../../../core/slack/messages/users-at-end.ts';
 import { wasOldDatabaseWritten } from '../../../../core/steps/verify/detached-database.ts';
+import { readMessageClaims } from '../../../../core/wording/claims.ts';
+import { formatNoAbortNotice, formatPlannedNoReturn } from '../../../../core/wording/text.ts';
 import { listPlacementEvents } from '../../../../lambdas/reconciler/record-placement.ts';
 import { PUT_FLAG } from '../../acts.ts';
 import { getShop } from '../../fixture.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { formatAnswerPart } from '../../../../client/run.ts';
+import { ROLLBACK_ADVICE } from '../../../../core/plan/placement/rollback-advice.ts';
 import { buildBoard, findBoardChange } from '../../../../core/status/board/board.ts';
 import { formatBoardText, renderBoard } from '../../../../core/status/board/board-message.ts';
 import { listBoardParts } from '../../../../core/status/board/board-table.ts';
 import type { BoardEntry } from '../../../../core/status/board/entry.ts';
-import { ROLLBACK_ADVICE } from '../../../../core/plan/placement/rollback-advice.ts';
 import { complaintsOfView } from '../../../../simulator/slack/blocks.ts';
 import { expectNothingBroken, TERMINAL_WIDTHS } from '../../../cli/pseudo-terminal.ts';
 import { getShop, timeAt } from '../../fixture.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Outage } from '../../../../core/events/report.ts';
-import { shouldCheckUsersBefore } from '../../../../core/operation/users.ts';
 import { createNextPlacementRecord, type RecordedPlacement } from '../../../../core/evidence/placement-history.ts';
+import { shouldCheckUsersBefore } from '../../../../core/operation/users.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { measureOutage } from '../../../../core/steps/report/outage.ts';
 import { PUT_FLAG } from '../../acts.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
-import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Outage, Report } from '../../../../core/events/report.ts';
 import { getTotalOutage_s } from '../../../../core/events/report.ts';
 import { createNextPlacementRecord } from '../../../../core/evidence/placement-history.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
 import { summarizeUsers } from '../../../../core/plan/placement/users.ts';
 import { formatLossSentence, formatOutageSentence } from '../../../../core/slack/messages/measured.ts';
 import { findOutageStart, measureOutage } from '../../../../core/steps/report/outage.ts';

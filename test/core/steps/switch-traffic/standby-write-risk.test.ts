@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { UsersStayed } from '../../../../core/base/last-writer.ts';
+import type { StepId } from '../../../../core/base/step-rules.ts';
 import { listStandbyWriteWarnings } from '../../../../core/data/standby-writes.ts';
 import type { Operation } from '../../../../core/operation/operation.ts';
-import type { StepId } from '../../../../core/base/step-rules.ts';
 import { isKeepVoidedBy } from '../../../../core/steps/switch-traffic/keep-validity.ts';
 import { findStandbyWriteRisk } from '../../../../core/steps/switch-traffic/standby-write-risk.ts';
 import { withApiEntrance } from '../../../lambdas/entrances-fixture.ts';

@@ -3,12 +3,12 @@ import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { type CheckContext, ReadError } from '../../../../core/checks/check.ts';
 import { runCheck } from '../../../../core/checks/run.ts';
 import { EMPTY_READINESS, toReadinessNotice } from '../../../../core/events/readiness.ts';
-import { findHoldingFinding } from '../../../../core/watch/armed/holding-findings.ts';
 import { applyCheckResults } from '../../../../core/readiness/ready.ts';
-import { findRecordObstacles } from '../../../../core/watch/record-obstacles.ts';
 import { needsHomeCheck } from '../../../../core/traffic/record/needs-home.ts';
-import { fakeAnswers, NOW } from '../../readiness/world.ts';
+import { findHoldingFinding } from '../../../../core/watch/armed/holding-findings.ts';
+import { findRecordObstacles } from '../../../../core/watch/record-obstacles.ts';
 import { getShop } from '../../fixture.ts';
+import { fakeAnswers, NOW } from '../../readiness/world.ts';
 
 const { home, standby } = getShop().traffic;
 const toEntrance = (record: string, names: string[] = []) => ({ record, names, hostedZoneId: 'Z', home, standby });

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
+import type { RecordedPlacement } from '../../../../core/evidence/placement-history.ts';
 import {
   canRunUnattended,
   findArmedVote,
   getVetoWindowEnd,
   MUSTER_IDENTITY,
 } from '../../../../core/operation/armed.ts';
-import type { RecordedPlacement } from '../../../../core/evidence/placement-history.ts';
+import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import {
   type ArmedFacts,
   createArmedHold,
@@ -15,7 +16,6 @@ import {
   isTransientHold,
   withLastingHoldText,
 } from '../../../../core/watch/armed/decide.ts';
-import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
 import { ANNOUNCED, APP, PLANNED, silentCheck } from '../../../lambdas/watch/armed/fixture.ts';
 import { castVote, foldEvents, HOME, timeAt } from '../../fixture.ts';
 

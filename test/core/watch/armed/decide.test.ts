@@ -1,14 +1,18 @@
 import { describe, expect, test } from 'vitest';
+import { hasQuorum } from '../../../../core/approvals/gate.ts';
+import { createVotingContext, evaluateQuorum } from '../../../../core/approvals/quorum.ts';
 import type { RecordSetSummary } from '../../../../core/aws/record-sets.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import { findConfigWarnings } from '../../../../core/config/warnings.ts';
-import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
-import { createVotingContext, evaluateQuorum } from '../../../../core/approvals/quorum.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
 import type { NewEvent } from '../../../../core/events/events.ts';
-import type { Operation } from '../../../../core/operation/operation.ts';
-import { hasQuorum } from '../../../../core/approvals/gate.ts';
 import type { RecordedPlacement } from '../../../../core/evidence/placement-history.ts';
+import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
+import type { Operation } from '../../../../core/operation/operation.ts';
+import type { Placement } from '../../../../core/plan/placement/placement.ts';
+import type { PlanFacts } from '../../../../core/plan/plan.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
+import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
+import { checkRecordSetsOfArmedApp } from '../../../../core/traffic/record/checks.ts';
 import {
   type ArmedFacts,
   decideArmedPromote,
@@ -16,10 +20,6 @@ import {
   withLastingHoldText,
 } from '../../../../core/watch/armed/decide.ts';
 import { decideVetoWindow } from '../../../../core/watch/armed/veto-window.ts';
-import type { Placement } from '../../../../core/plan/placement/placement.ts';
-import type { PlanFacts } from '../../../../core/plan/plan.ts';
-import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
-import { checkRecordSetsOfArmedApp } from '../../../../core/traffic/record/checks.ts';
 import { findDuePage } from '../../../../lambdas/runner/paging.ts';
 import { FAILOVER } from '../../acts.ts';
 import {

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { type CheckOutcome, PASS } from '../../../../core/checks/check.ts';
 import { EMPTY_READINESS } from '../../../../core/events/readiness.ts';
+import { applyCheckResults } from '../../../../core/readiness/ready.ts';
 import { explainStandingHold } from '../../../../core/watch/armed/decide.ts';
 import { findDisarmingFinding } from '../../../../core/watch/armed/holding-findings.ts';
-import { applyCheckResults } from '../../../../core/readiness/ready.ts';
 import { getShop, HOME, STANDBY, timeAt } from '../../fixture.ts';
 
 const APP = { ...getShop(), armed: { veto_s: 60, maxLoss_s: 300 } };

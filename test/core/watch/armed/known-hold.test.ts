@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import { failArming } from '../../../../core/checks/check.ts';
 import { MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
+import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import type { ArmedFacts } from '../../../../core/watch/armed/decide.ts';
 import { type ArmedPageFacts, formatArmedPageWarning } from '../../../../core/watch/armed/known-hold.ts';
-import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import { APP, event, requestBy, silentCheck } from '../../../lambdas/watch/armed/fixture.ts';
 import { foldEvents, HOME, timeAt } from '../../fixture.ts';
 

@@ -1,7 +1,7 @@
 import { known } from '../../../../core/base/observed.ts';
 import { getCurrentRound, type Operation } from '../../../../core/operation/operation.ts';
-import type { StepResult } from '../../../../core/runner/protocol.ts';
 import { hashPlan, type Plan } from '../../../../core/plan/plan.ts';
+import type { StepResult } from '../../../../core/runner/protocol.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/runner/dependencies.ts';
 import { runStep } from '../../../../lambdas/runner/run.ts';

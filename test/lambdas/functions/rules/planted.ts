@@ -1,12 +1,12 @@
-import type { Config } from '../../../../core/base/config/schema.ts';
 import type { findStaleApprovalReason } from '../../../../core/approvals/freshness.ts';
 import type { evaluateQuorum } from '../../../../core/approvals/quorum.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
 import type { evaluateVote } from '../../../../core/approvals/votes.ts';
-import { getCurrentRound, type Operation } from '../../../../core/operation/operation.ts';
+import type { Config } from '../../../../core/base/config/schema.ts';
 import type { foldAbort } from '../../../../core/operation/folds/abort.ts';
+import { getCurrentRound, type Operation } from '../../../../core/operation/operation.ts';
 import { orientAppForMove } from '../../../../core/plan/direction.ts';
 import type { applyPlanToApp } from '../../../../core/plan/targets.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
 import type { withdrawNoReturn, withdrawRefusedCall } from '../../../../lambdas/runner/no-return.ts';
 import type { isOrderedWithAbort } from '../../../../lambdas/runner/step.ts';
 import type { preflight } from '../../../../lambdas/steps/preflight/step.ts';

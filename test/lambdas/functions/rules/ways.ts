@@ -1,9 +1,9 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
 import type { OperationKind } from '../../../../core/base/kinds.ts';
 import { ok } from '../../../../core/base/result.ts';
-import { createTerms, hashTerms, type Terms } from '../../../../core/plan/terms.ts';
 import { planFailback } from '../../../../core/plan/failback.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
+import { createTerms, hashTerms, type Terms } from '../../../../core/plan/terms.ts';
 import { buildPlanAndFacts, buildTestConfig as example, hashText } from '../../../core/fixture.ts';
 import { buildFailbackTopology } from '../../../core/way-home.ts';
 

@@ -5,7 +5,6 @@ import { withDeletion } from '../../../../core/steps/delete-stale/stale.ts';
 import type { IncomingVote } from '../../../../lambdas/slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../../../lambdas/slack/approve/vote.ts';
 import { END_OPERATION } from '../../../core/acts.ts';
-import { decide, FACTS, PLAN } from '../../../core/operation/rounds-fixture.ts';
 import {
   buildTestConfig,
   HOME,
@@ -15,6 +14,7 @@ import {
   STANDBY,
   timeAt,
 } from '../../../core/fixture.ts';
+import { decide, FACTS, PLAN } from '../../../core/operation/rounds-fixture.ts';
 import { createMemoryLedger, ENVIRONMENT, type MemoryLedger } from '../../memory-ledger.ts';
 import { planFailback } from '../../steps/stale-fixture.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import { createTerms } from '../../../../core/plan/terms.ts';
 import type { VoteChoice } from '../../../../core/events/events.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
 import type { StepDependencies } from '../../../../lambdas/runner/dependencies.ts';
 import { recordRoundIfDecided } from '../../../../lambdas/runner/round.ts';
 import { requireOperation } from '../../../../lambdas/runner/step-events.ts';

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { loadOperation } from '../../../../lambdas/ledger/ledger.ts';
 import { planOperation } from '../../../../lambdas/flows/draft.ts';
+import { loadOperation } from '../../../../lambdas/ledger/ledger.ts';
 import { showRefusal } from '../../../../lambdas/slack/commands/respond.ts';
 import { showPlan } from '../../../../lambdas/slack/commands/show-plan.ts';
 import { buildPlanAndFacts, buildTestConfig, foldEvents, listRequestEvents } from '../../../core/fixture.ts';

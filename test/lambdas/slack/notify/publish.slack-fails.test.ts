@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { toFallbackMessage } from '../../../../core/wording/block-kit.ts';
-import { createSelfTestPlan } from '../../../../core/status/self-test/self-test.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
+import { createSelfTestPlan } from '../../../../core/status/self-test/self-test.ts';
+import { toFallbackMessage } from '../../../../core/wording/block-kit.ts';
 import { SlackCallError } from '../../../../lambdas/slack/notify/call-errors.ts';
 import { withChannelWarning } from '../../../../lambdas/slack/notify/direct.ts';
 import { shownBy } from '../../../../sandbox/rehearsal/seen.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ListenerBlockState } from '../../../../core/aws/block-rules.ts';
 import type { ServiceObserved } from '../../../../core/aws/topology.ts';
-import { evaluateServicesFence } from '../../../../core/operation/fence/decide.ts';
 import type { FenceObservation } from '../../../../core/events/fence.ts';
+import { evaluateServicesFence } from '../../../../core/operation/fence/decide.ts';
 import {
   decideFenceStep,
   fence,

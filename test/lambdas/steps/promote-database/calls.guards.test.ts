@@ -12,7 +12,6 @@ import { handlePromotionRefusal, isCallRetryDue } from '../../../../lambdas/step
 import { decidePromotion, promoteDatabase } from '../../../../lambdas/steps/promote-database/step.ts';
 import { withdrawObsoleteQuestion } from '../../../../lambdas/steps/promote-database/withdrawal.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
-import { ask, decide } from '../../../core/operation/rounds-fixture.ts';
 import {
   castVote,
   eventAt,
@@ -23,6 +22,7 @@ import {
   observedDatabase,
   timeAt,
 } from '../../../core/fixture.ts';
+import { ask, decide } from '../../../core/operation/rounds-fixture.ts';
 import { clientError } from '../../aws.ts';
 import { listDecidedActs, stepDone } from '../fixture.ts';
 import { callAcceptedAt, FORCED_PROMOTE, PLANNED_PROMOTE, WRITER_AT_HOME, WRITER_IN_STANDBY } from '../promotion.ts';

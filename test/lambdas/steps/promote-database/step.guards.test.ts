@@ -2,10 +2,10 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../../core/base/observed.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { listInstanceReadyEvents } from '../../../../lambdas/steps/promote-database/headless.ts';
-import { observeAbandonedSwitchover } from '../../../../lambdas/steps/promote-database/switchover-outcome.ts';
 import { replanPromotion } from '../../../../lambdas/steps/promote-database/replan.ts';
 import { decidePromotion } from '../../../../lambdas/steps/promote-database/step.ts';
 import { proposeFallback } from '../../../../lambdas/steps/promote-database/stuck.ts';
+import { observeAbandonedSwitchover } from '../../../../lambdas/steps/promote-database/switchover-outcome.ts';
 import { FAILOVER, SWITCHOVER } from '../../../core/acts.ts';
 import {
   buildPlanAndFacts,

@@ -3,10 +3,9 @@ import { known } from '../../../../core/base/observed.ts';
 import type { Topology } from '../../../../core/plan/placement/topology.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { PAGE_FORMATTERS } from '../../../../core/slack/messages/page.ts';
-import { requireOperation } from '../../../../lambdas/runner/step-events.ts';
 import { getPlanner } from '../../../../lambdas/plan/planners.ts';
+import { requireOperation } from '../../../../lambdas/runner/step-events.ts';
 import { readApproval } from '../../../../lambdas/steps/read-approval/step.ts';
-import { ask, decide, FACTS, PLAN, PLAN_HASH, page, type Timed } from '../../../core/operation/rounds-fixture.ts';
 import {
   abortsOf,
   buildTestConfig,
@@ -19,6 +18,7 @@ import {
   observedDatabase,
   timeAt,
 } from '../../../core/fixture.ts';
+import { ask, decide, FACTS, PLAN, PLAN_HASH, page, type Timed } from '../../../core/operation/rounds-fixture.ts';
 import { fakeAws, timeoutError } from '../../aws.ts';
 import { createMemoryLedger, ENVIRONMENT } from '../../memory-ledger.ts';
 

@@ -3,10 +3,10 @@ import type { Config } from '../../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { Stream } from '../../../../core/base/streams.ts';
 import { READINESS_RUNS_KEY } from '../../../../core/base/streams.ts';
-import { MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
 import type { NewEvent } from '../../../../core/events/events.ts';
 import type { RecordedPlacement } from '../../../../core/evidence/placement-history.ts';
+import { MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
+import { createTerms } from '../../../../core/plan/terms.ts';
 import {
   buildPlanAndFacts,
   buildTestConfig,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { MUSTER_IDENTITY, type VetoPoll } from '../../../../core/operation/armed.ts';
+import { pollVetoWindow } from '../../../../lambdas/steps/request-approval/veto-window.ts';
 import { vetoIfArmed } from '../../../../lambdas/watch/armed/veto.ts';
 import { settleVetoWindow } from '../../../../lambdas/watch/armed/vote.ts';
-import { pollVetoWindow } from '../../../../lambdas/steps/request-approval/veto-window.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { buildTestConfig, castVote, foldEvents, HOME, OPERATION_ID, timeAt } from '../../../core/fixture.ts';
 import { textContaining } from '../../../core/text-containing.ts';

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { TEST_PAGE_FORM } from '../../../../core/watch/test-page/test-page.ts';
-import { sendTestPage } from '../../../../lambdas/watch/test-page/send.ts';
 import { signAsCaller } from '../../../../lambdas/slack/caller.ts';
+import { sendTestPage } from '../../../../lambdas/watch/test-page/send.ts';
 import { buildTestConfig } from '../../../core/fixture.ts';
 import { fakeAws, listInputs } from '../../aws.ts';
 import { ENVIRONMENT } from '../../memory-ledger.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { serializeEvent } from '../../../../core/ledger/chain.ts';
 import type { LedgerEvent } from '../../../../core/events/events.ts';
+import { serializeEvent } from '../../../../core/ledger/chain.ts';
 import { listSources } from '../../../contract/sources.ts';
 import { endedPromote, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';

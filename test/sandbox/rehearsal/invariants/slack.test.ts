@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { withClaims } from '../../../../core/wording/claims.ts';
 import type { NewEvent } from '../../../../core/events/events.ts';
+import { withClaims } from '../../../../core/wording/claims.ts';
 import { endedPromote, OperationStreams, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
 import { caught, ID, planOf, Stage, shown } from './stage.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { launchTemplatesCheck } from '../../../../../core/compute/ec2/checks/launch.ts';
 import { asGroup } from '../../../../../sandbox/rehearsal/scenarios/aws.ts';
-import { runCheckWith } from '../../../readiness/world.ts';
 import { getShop } from '../../../fixture.ts';
+import { runCheckWith } from '../../../readiness/world.ts';
 
 test('a group that AWS is deleting fails like a missing one', async () => {
   const answers = {

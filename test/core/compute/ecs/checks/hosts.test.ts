@@ -4,8 +4,8 @@ import { HOST_READ_ACTIONS, SCALING_GROUP_READ_ACTIONS } from '../../../../../co
 import { listNotChecked, type ReadAws, ReadError, type ReadRequest } from '../../../../../core/checks/check.ts';
 import { hostsCheck } from '../../../../../core/compute/ecs/checks/hosts.ts';
 import { EMPTY_READINESS } from '../../../../../core/events/readiness.ts';
-import { findHoldingFinding } from '../../../../../core/watch/armed/holding-findings.ts';
 import { applyCheckResults } from '../../../../../core/readiness/ready.ts';
+import { findHoldingFinding } from '../../../../../core/watch/armed/holding-findings.ts';
 import { type Answers, fakeAnswers, NOW, ready } from '../../../readiness/world.ts';
 
 /** By default `web` needs 6 tasks, 2 fit on a host, and managed scaling may grow the group from 1 host to 3. */

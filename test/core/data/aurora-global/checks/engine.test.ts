@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../../core/base/config/schema.ts';
 import { engineCheck } from '../../../../../core/data/aurora-global/checks/engine.ts';
-import { fakeAnswers, NOW } from '../../../readiness/world.ts';
 import { getShop } from '../../../fixture.ts';
+import { fakeAnswers, NOW } from '../../../readiness/world.ts';
 
 const WITH_GROUP = { addInstance: { class: 'db.r6g.large', parameterGroup: 'shop' } };
 
