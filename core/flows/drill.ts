@@ -17,7 +17,7 @@ import { NOT_MOVED } from './wording.ts';
  */
 export const drillOperation = defineOperation({
   kind: 'drill',
-  comment: 'Looks whether the standby could take over, and moves nothing. Compiled from core/operations/drill.ts.',
+  comment: 'Looks whether the standby could take over, and moves nothing. Compiled from core/flows/drill.ts.',
   // Covers the time limits of all the drill's steps, plus retries of the clean-up.
   timeout_s: 2 * 60 * 60,
   flow: [

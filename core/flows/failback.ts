@@ -28,7 +28,7 @@ import { MOVE_WORDING } from './wording.ts';
 /** Moves an application back to its home region. Its second half is a planned promote with the sides exchanged. */
 export const failbackOperation = defineOperation({
   kind: 'failback',
-  comment: 'Moves an application back to its home region. Compiled from core/operations/failback.ts.',
+  comment: 'Moves an application back to its home region. Compiled from core/flows/failback.ts.',
   // Covers the limits of all steps. A longer execution could outgrow its history.
   timeout_s: 82 * 60 * 60,
   flow: [

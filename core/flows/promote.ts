@@ -37,7 +37,7 @@ const STEPS_AFTER_WRITER_MOVE = [
 /** Moves an application from its home region to its standby region. */
 export const promoteOperation = defineOperation({
   kind: 'promote',
-  comment: 'Moves an application out of its home region. Compiled from core/operations/promote.ts.',
+  comment: 'Moves an application out of its home region. Compiled from core/flows/promote.ts.',
   timeout_s: 24 * 60 * 60,
   flow: [
     parallel(

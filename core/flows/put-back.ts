@@ -10,7 +10,7 @@ import { NOT_CHANGED, NOT_MOVED } from './wording.ts';
 /** Puts the standby back into rotation after a take-out. Its rules are in core/plan/rotation.ts. */
 export const putBackOperation = defineOperation({
   kind: 'put-back',
-  comment: 'Puts the standby back into rotation. Compiled from core/operations/put-back.ts.',
+  comment: 'Puts the standby back into rotation. Compiled from core/flows/put-back.ts.',
   timeout_s: 24 * 60 * 60,
   flow: [approval(requestApproval, readApproval), step(setRotation)],
   close,

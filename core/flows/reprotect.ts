@@ -21,7 +21,7 @@ import { NOT_CHANGED, NOT_MOVED } from './wording.ts';
  */
 export const reprotectOperation = defineOperation({
   kind: 'reprotect',
-  comment: 'Rebuilds the database that does not write, as a follower. Compiled from core/operations/reprotect.ts.',
+  comment: 'Rebuilds the database that does not write, as a follower. Compiled from core/flows/reprotect.ts.',
   timeout_s: 72 * 60 * 60,
   flow: [
     approval(requestApproval, readApproval),

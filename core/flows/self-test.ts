@@ -39,7 +39,7 @@ const trySteps = {
  */
 export const selfTestOperation = defineOperation({
   kind: SELF_TEST,
-  comment: 'Takes the way of an operation every day and changes nothing. Compiled from core/operations/self-test.ts.',
+  comment: 'Takes the way of an operation every day and changes nothing. Compiled from core/flows/self-test.ts.',
   // Longer than the sum of the self-test's time limits (core/status/self-test/self-test.ts). A timeout releases its
   // lock.
   timeout_s: 30 * 60,

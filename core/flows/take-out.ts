@@ -15,7 +15,7 @@ import { NOT_CHANGED, NOT_MOVED } from './wording.ts';
  */
 export const takeOutOperation = defineOperation({
   kind: 'take-out',
-  comment: 'Takes the standby out of rotation. Compiled from core/operations/take-out.ts.',
+  comment: 'Takes the standby out of rotation. Compiled from core/flows/take-out.ts.',
   timeout_s: 24 * 60 * 60,
   flow: [approval(requestApproval, readApproval), step(scaleOut), step(setRotation)],
   close,

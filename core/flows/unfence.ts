@@ -15,7 +15,7 @@ import { NOT_CHANGED, NOT_MOVED } from './wording.ts';
  */
 export const unfenceOperation = defineOperation({
   kind: 'unfence',
-  comment: 'Ends the fence of a home region. Compiled from core/operations/unfence.ts.',
+  comment: 'Ends the fence of a home region. Compiled from core/flows/unfence.ts.',
   timeout_s: 24 * 60 * 60,
   flow: [approval(requestApproval, readApproval), step(preflight), step(end)],
   close,
