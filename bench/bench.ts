@@ -7,16 +7,16 @@ import { formatPage, measurePage } from './browser.ts';
 import { type BundleReport, bundleReport } from './bundles.ts';
 import { bundlesText } from './bundles-text.ts';
 import { type ColdStart, type Contender, coldStart } from './cold-start.ts';
-import { compareCommands, formatCommands } from './commands.ts';
 import { measureCases, parseCases } from './lambda/cases.ts';
 import { formatResults } from './lambda/results.ts';
 import { formatLostRows, measureLostRows } from './lost-rows.ts';
 import { ordersText, plannedOrders } from './orders.ts';
 import { comparePromotes, formatPromotes } from './promote.ts';
+import { compareTimings, formatTimings } from './timings.ts';
 
 const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]
        npm run -s bench -- scale [fleet] [audit] [list] [aged] [debug] [year] [--json]
-       npm run -s bench -- commands OTHER_CHECKOUT [--json]
+       npm run -s bench -- timings OTHER_CHECKOUT [--json]
        npm run -s bench -- lambda [CASE ...] [--json]
 A case is [promote:|readiness:]APPLICATIONSxENTRANCES[@MAX_MEMORY_MB], such as 36x6 or promote:2x1@512.`;
 const ROUNDS = 45;
@@ -82,9 +82,9 @@ async function measured(
     const { runScale } = await import('./scale.ts');
     return runScale(operands, json);
   }
-  if (what === 'commands' && operands.length === 1) {
-    const rows = await compareCommands(String(operands[0]));
-    return json ? JSON.stringify(rows) : formatCommands(rows);
+  if (what === 'timings' && operands.length === 1) {
+    const rows = await compareTimings(String(operands[0]));
+    return json ? JSON.stringify(rows) : formatTimings(rows);
   }
   if (operands.length > 0) return undefined;
   if (what === 'cold-start') {

@@ -9,8 +9,8 @@ import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../..
 import { buildLambdas } from '../../../scripts/build.ts';
 import { ROOT } from '../../../scripts/unless-unchanged.ts';
 import { directAws } from '../../../simulator/lambda/direct/plugin.ts';
-import { reworded } from '../../test/sim/reworded.ts';
 import { rehearseOrThrow } from '../rehearsed.ts';
+import { reworded } from '../reworded.ts';
 
 /** Every function writes its events with other words (test/sim/reworded.ts). */
 const rewording: Plugin = {

@@ -168,7 +168,7 @@ async function measureFleet(checkout: Checkout, count: number): Promise<Times_ms
   return stage.times_ms;
 }
 
-export async function compareCommands(otherRoot: string): Promise<readonly Comparison[]> {
+export async function compareTimings(otherRoot: string): Promise<readonly Comparison[]> {
   const ours = await loadCheckout(join(import.meta.dirname, '..'));
   const theirs = await loadCheckout(resolve(otherRoot));
 
@@ -181,7 +181,7 @@ export async function compareCommands(otherRoot: string): Promise<readonly Compa
   return rows;
 }
 
-export function formatCommands(rows: readonly Comparison[]): string {
+export function formatTimings(rows: readonly Comparison[]): string {
   const formatLine = (title: string, ...cells: readonly (string | number)[]): string =>
     title.padEnd(32) + cells.map((cell) => String(cell).padStart(14)).join('');
   return [
