@@ -53,8 +53,9 @@ describe('docs/internals/cost-model.md', () => {
     expect(readme).toContain(`${low} to ${high} USD a month`);
 
     const withTwoStops = sumOf([MUSTER, STOP, STOP].map((what) => rowsUpTo(what).sum)).split(' to ');
+    const furtherHome = Number(/each further home region \| ([\d.]+)/.exec(summary)?.[1]);
     for (const text of [summary, readme])
-      expect(text).toContain(withTwoStops.map((end) => Math.round(Number(end))).join(' to '));
+      expect(text).toContain(withTwoStops.map((end) => Math.round(Number(end) - furtherHome)).join(' to '));
   });
 
   test.each([MUSTER, STOP])('the total "%s" equals the sum of the rows above it', (what) => {
