@@ -157,10 +157,10 @@ describe('pageIfDue', () => {
     expect((await page({}, { kind: 'self-test', posted: false })).calls).toEqual([]);
   });
   test('without the key `paging`, the page goes to Muster’s own topic', async () => {
-    vi.stubEnv('MUSTER_MACHINES', 'arn:aws-cn:states:cn-north-1:444455556666:stateMachine:dr');
+    vi.stubEnv('MUSTER_MACHINES', 'arn:aws-cn:states:cn-north-1:444455556666:stateMachine:muster');
     onTestFinished(() => void vi.unstubAllEnvs());
     const { calls } = await page({}, { topic: false });
-    expect(calls).toMatchObject([{ input: { TopicArn: 'arn:aws-cn:sns:cn-north-1:444455556666:dr-pages' } }]);
+    expect(calls).toMatchObject([{ input: { TopicArn: 'arn:aws-cn:sns:cn-north-1:444455556666:muster-pages' } }]);
   });
 });
 
