@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -18,6 +19,11 @@ const aws = (args: readonly string[], endpoint?: string) => {
   const { status, stdout, stderr } = spawnSync('aws', args, { env, encoding: 'utf8' });
   return { status, out: stdout.trim(), err: stderr.trim() };
 };
+
+test('a test’s connection to a name outside this machine ends before any lookup', async () => {
+  const error = await new Promise((resolve) => connect(443, 'aws.invalid').on('error', resolve));
+  expect(error).toMatchObject({ code: 'ENOTFOUND', isRefusedByTests: true });
+});
 
 describe('the tests’ wrapper of the AWS CLI', () => {
   test('`aws` on the tests’ PATH resolves to the wrapper script', () => {

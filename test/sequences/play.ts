@@ -70,6 +70,8 @@ function receiveTry(world: World, method: DatabaseMethod, report: Report): Answe
 const connectStep = (world: World, report: Report, crash: () => Promise<never>): typeof promoteDatabase => ({
   ...promoteDatabase,
   checkUsersServed: async () => areUsersServed(world),
+  // No poll of the fence starts. Only the slower reconciler stops a home that returns.
+  atNoReturn: async () => undefined,
   replan: async (context) => {
     const renewal = replanPromotion(context, buildTopology(world.home, observeTopology(world)));
     if (!renewal.ok) return renewal;
