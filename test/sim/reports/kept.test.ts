@@ -47,10 +47,12 @@ const OUTAGES: Readonly<Record<string, Outage>> = {
 const typeAtTerminal = async ({ world }: Story, line: string): Promise<string> =>
   (await new TerminalUser(world, world.config.people['ana']?.aws?.[0] ?? '').type(line, { width: 500 })).out;
 
-async function expectNotReady(story: Story): Promise<void> {
-  for (const view of ['home', 'list', 'status', 'readiness'] as const)
-    expect(await readView(story, view), view).toMatch(/NOT ready|NOT READY/);
-  expect(await typeAtTerminal(story, 'status')).toMatch(/^shop .*NOT ready/m);
+/** While users are down at home, a standby that would serve most of them must not look useless. */
+async function expectNotReady(story: Story, isPartialRescue: boolean): Promise<void> {
+  const words = isPartialRescue ? 'some requests will still fail' : 'NOT ready';
+  for (const view of ['home', 'list', 'status'] as const) expect(await readView(story, view), view).toContain(words);
+  expect(await readView(story, 'readiness')).toMatch(/NOT ready|NOT READY/);
+  expect(await typeAtTerminal(story, 'status')).toMatch(new RegExp(`^shop .*${words}`, 'm'));
   expect(JSON.parse(await readView(story, 'json')).answer).toBe('not-ready');
 }
 
@@ -92,7 +94,8 @@ test.each(CELLS)('the report stays if %s', async (_, report, outage) => {
     await story.wait(report.end_minutes);
     expect(story.readUsers()).toEqual([expect.stringMatching(`^${outage.userRegion} `)]);
     await sampleLoad(story.world);
-    await expectNotReady(story);
+    const isDownAtHome = [loseHome, failHome].includes(outage.begin) && outage.userRegion === HOME;
+    await expectNotReady(story, report.isPartial === true && isDownAtHome);
     await expectWarnings(story, report.warning);
 
     // The newest metrics still come from the outage.

@@ -25,6 +25,8 @@ export interface Report {
   readonly ended?: RegExp;
   /** What a promote's dialogs say of it. */
   readonly warning: RegExp;
+  /** Whether the standby would still serve most requests. */
+  readonly isPartial?: true;
   /** The time after which the watch would have ended the report, had it taken the fault for over. */
   readonly end_minutes: number;
 }
@@ -105,6 +107,7 @@ export const REPORTS: Readonly<Record<string, Report>> = {
     },
     posted: /api\.shop\.example\.com/,
     warning: /In us-west-2, api\.shop\.example\.com fails/,
+    isPartial: true,
     end_minutes: 13,
   },
   'Aurora lags': { shape: ['aurora'], ...delayDatabase },
