@@ -5,7 +5,9 @@ import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
 import { isRebuildOnly, isStandbyRebuild } from '../../../core/data/rebuild.ts';
 import type { Note } from '../../../core/events/notes.ts';
+import { getCurrentUserObservation } from '../../../core/operation/users.ts';
 import { getReplicationLag } from '../../../core/plan/loss.ts';
+import { areAllUsersDown } from '../../../core/plan/placement/user-state.ts';
 import { awaitSync as definition } from '../../../core/steps/await-sync/definition.ts';
 import { formatDuration } from '../../../core/wording/text.ts';
 import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';
@@ -143,6 +145,11 @@ export function decideSync(
     const outcome = context.elapsed_s < syncRules.minInSync_minutes * 60 + BASE_POLL_INTERVAL_S ? 'adopted' : 'done';
     return { do: 'done', outcome, detail: syncText };
   }
+
+  // The minutes protect users who are served. The move itself still waits for the last write.
+  const isRescue = !isRebuildOnly(operation.plan) && areAllUsersDown(getCurrentUserObservation(operation));
+  if (syncProblem === undefined && isRescue)
+    return { do: 'done', outcome: 'done', detail: `${syncText}. Muster waits no longer, because users are down` };
 
   const every_s = getPollInterval_s(context.elapsed_s);
   return {

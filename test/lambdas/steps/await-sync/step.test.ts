@@ -37,6 +37,23 @@ describe('decideSync', () => {
   test('one low lag reading does not count as in sync', () => {
     expect(decideSync(lag(0), context())).toMatchObject({ do: 'wait' });
   });
+  test.each([
+    [['none'], 0, 'done'],
+    [['none'], 1_000, 'wait'],
+    [['some'], 0, 'wait'],
+    [['unknown'], 0, 'wait'],
+    [['all'], 0, 'wait'],
+    [['none', 'all'], 0, 'wait'],
+  ] as const)(
+    'if the users who can write are %j, with a lag of %i ms, the step says %s',
+    (shares, lag_ms, decision) => {
+      const observations = shares.map((canWrite, nth) => {
+        const data = { at: timeAt(NOW - 60 + nth), canWrite, regions: [], writer: null, says: '' };
+        return eventAt({ type: 'users-observed', by: 'muster:reconciler', data }, NOW - 60 + nth);
+      });
+      expect(decideSync(lag(lag_ms), context(observations))).toMatchObject({ do: decision });
+    },
+  );
   test('the five-minute wait restarts when the lag rises again', () => {
     const fell = [since(100), noted({ kind: 'out-of-sync', says: '3 s behind' }, 200)];
     expect(decideSync(lag(0), context(fell))).toMatchObject({ do: 'wait' });

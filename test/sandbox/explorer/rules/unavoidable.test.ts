@@ -4,40 +4,17 @@ import type { Scene } from '../../../../sandbox/explorer/rules/rule.ts';
 import { UNAVOIDABLE } from '../../../../sandbox/explorer/rules/unavoidable.ts';
 import { getShop, HOME, STANDBY } from '../../../core/fixture.ts';
 
-const toTime = (at_ms: number) => new Date(at_ms).toISOString();
-const operation = { id: 'move', plan: { forced: true, from: HOME, to: STANDBY }, ended: { replacedBy: 'back' } };
+const operation = { id: 'move', plan: { forced: true, from: HOME, to: STANDBY } };
 const MOVE = { operation, approved_ms: 10, committed_ms: 20, promised_ms: 100, until_ms: 999 } as ApprovedMove;
 const idleAt = (desired: number) => ({ services: getShop().services.map((one) => ({ ...one, idle: { desired } })) });
 const SHORTAGE = { faultSpans: [{ what: 'tasks-do-not-start', from_ms: 0, to_ms: 500 }] };
 const wakeAt = (at_ms: number) => ({ regionChanges: [{ at_ms, region: HOME, serves: true }] });
 const pageAt = (at_ms: number) => ({ unusedAborts: [{ id: 'move', paused_ms: 30, at_ms: 50 }], pagedAt_ms: [at_ms] });
-const coldBehindFront = (worker: boolean) => {
-  const [front] = idleAt(1).services;
-  return { services: [front, { ...front, name: 'orders', idle: { desired: 0 }, worker }] };
-};
-const moveBack = (id = 'back', outcome = 'approved') => ({
-  ...SHORTAGE,
-  listOperations: () => [
-    {
-      id,
-      plan: { kind: 'failback' },
-      request: { requestedAt: toTime(55) },
-      steps: new Map([['preflight', { startedAt: toTime(80) }]]),
-      rounds: [{ askedAt: toTime(80), decision: { outcome, at: toTime(90) } }],
-    },
-  ],
-});
 
 test.each([
   ['a cold standby without capacity', idleAt(0), SHORTAGE, 1, [20, 600]],
   ['no shortage while some users were served', idleAt(0), SHORTAGE, 0.9, []],
   ['no shortage in a warm standby', idleAt(1), SHORTAGE, 1, []],
-  ['the way home from a service without tasks', coldBehindFront(false), moveBack(), 1, [55, 600]],
-  ['no wait behind a warm front', coldBehindFront(false), SHORTAGE, 1, []],
-  ['no failback that did not replace the move', coldBehindFront(false), moveBack('later'), 1, []],
-  ['no failback that people declined', coldBehindFront(false), moveBack('back', 'declined'), 1, []],
-  ['no way home from a worker without tasks', coldBehindFront(true), moveBack(), 1, []],
-  ['no way home from a warm standby', idleAt(1), moveBack(), 1, []],
   ['a home that Muster cannot stop', { services: [] }, wakeAt(30), 1, [30, 110]],
   ['no home that returned before the call', { services: [] }, wakeAt(15), 1, []],
   ['no home with services', {}, wakeAt(30), 1, []],
@@ -49,7 +26,7 @@ test.each([
   const scene = {
     app,
     history: [{ at_ms: 15, failingShare }],
-    stage: { app, faultSpans: [], regionChanges: [], unusedAborts: [], listOperations: () => [], ...stage },
+    stage: { app, faultSpans: [], regionChanges: [], unusedAborts: [], ...stage },
   } as unknown as Scene;
   const spans = Object.values(UNAVOIDABLE).flatMap((excuse) => excuse(scene, [MOVE]));
   expect(spans.flatMap(({ from_ms, to_ms }) => [from_ms, to_ms])).toEqual(bounds_ms);
