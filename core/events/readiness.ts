@@ -56,6 +56,8 @@ export interface Readiness {
   readonly told: readonly NotifiedFinding[];
   /** The parts of this application that no check can see. Older records lack it. */
   readonly notChecked?: readonly string[];
+  /** The daily check of Muster's rights has left a part open, so the next run repeats it. */
+  readonly areRightsOpen?: true;
   /** Kept apart from the findings, so that it never holds an armed promote. Older records lack it. */
   readonly drills?: DrillResults;
   /** Set only with `watch: false`. */

@@ -81,10 +81,12 @@ export function applyCheckResults(
     .toSorted(compareWorstFirst);
 
   const forgottenKeys = endedFindings.filter(isForgotten).map(getFindingKey);
+  const allOutcomes = [...results.values()].flat();
   return {
     passed: passedIds.filter((id) => carriedOver.every(({ checks }) => !checks.includes(id))),
     findings,
-    ...(results.size > 0 && { notChecked: listNotChecked([...results.values()].flat()) }),
+    ...(results.size > 0 && { notChecked: listNotChecked(allOutcomes) }),
+    ...(allOutcomes.some((one) => one.verdict === 'pass' && one.leavesRightsOpen) && { areRightsOpen: true }),
     told: previousState.told.filter((finding) => !forgottenKeys.includes(getFindingKey(finding))),
   };
 }
@@ -127,10 +129,19 @@ function mayBeHidden(finding: ReadinessFinding, checkOutcomes: readonly CheckOut
 export const isSameReadiness = (a: Readiness, b: Readiness): boolean =>
   getReadinessFingerprint(a) === getReadinessFingerprint(b);
 
-const getReadinessFingerprint = ({ passed, findings, told, notChecked, drills, standby }: Readiness): string =>
+const getReadinessFingerprint = ({
+  passed,
+  findings,
+  told,
+  notChecked,
+  areRightsOpen,
+  drills,
+  standby,
+}: Readiness): string =>
   JSON.stringify([
     passed,
     notChecked,
+    areRightsOpen,
     drills?.throughSeq,
     standby && [standby.state, standby.parts.map((part) => 'verdict' in part && part.verdict)],
     findings.map((finding) => [
