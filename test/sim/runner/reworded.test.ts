@@ -27,6 +27,18 @@ const rewording: Plugin = {
       `;
       return { contents: contents + ours, loader: 'ts' };
     });
+    // Readiness stores its texts again when they change, so the new ones must have the other words too.
+    onLoad({ filter: /[\\/]core[\\/]readiness[\\/]ready\.ts$/ }, async ({ path }) => {
+      const source = await readFile(path, 'utf8');
+      const contents = source.replace('export const isSameReadiness =', 'const isSameWorded =');
+      if (contents === source) throw new Error('core/readiness/ready.ts has no function isSameReadiness');
+      const ours = `
+        import { reworded } from '../../test/sim/reworded.ts';
+        export const isSameReadiness: typeof isSameWorded = (stored, next) =>
+          isSameWorded(stored, reworded({ data: next }).data);
+      `;
+      return { contents: contents + ours, loader: 'ts' };
+    });
   },
 };
 
@@ -52,6 +64,12 @@ test.each<[string, (text: string) => boolean]>([
 ])('a reworded text no longer matches by %s', (_, isMatch) => {
   const event = { data: { why: 'no answer from home' } } as Extract<NewEvent, { type: 'operation-revived' }>;
   expect([event, reworded(event)].map(({ data }) => isMatch(data.why))).toEqual([true, false]);
+});
+
+test.each(['findings', 'told', 'unanswered'])('a member of %s keeps its id, and loses its words', (list) => {
+  const id = 'silent rds@us-east-1';
+  const event = { data: { id: 'no answer', [list]: [{ id, what: 'no answer' }] } } as unknown as NewEvent;
+  expect(reworded(event).data).toEqual({ id: 'op-botxfs', [list]: [{ id, what: 'op-botxfs' }] });
 });
 
 /** All that happened, without what people read. */
