@@ -12,7 +12,7 @@ export const CREDENTIALS = { AWS_ACCESS_KEY_ID: 'AKIDEXAMPLE', AWS_SECRET_ACCESS
 /** The key of a person who follows the runbook. It has the same secret. */
 export const PERSON_KEY_ID = 'AKIDPERSON';
 
-/** Plays Lambda's `Invoke`, `DescribeCluster`, and the part of EKS that turns a token into a user. */
+/** Plays Lambda's `Invoke`, `DescribeCluster`, `DescribeTargetHealth`, and the part of EKS that turns a token into a user. */
 export interface Aws {
   readonly url: string;
   readonly server: Server;
@@ -39,8 +39,10 @@ export async function startAws(clusterName: string): Promise<Aws> {
     return { ...body, status: { authenticated: aws.hasAccessEntry && keyId !== undefined, user } };
   };
   const server = createServer(async (request, response) => {
-    const body = JSON.parse(Buffer.concat(await request.toArray()).toString() || '{}');
-    const result = await answer(request.url ?? '', body);
+    const text = Buffer.concat(await request.toArray()).toString();
+    if (text.startsWith('Action=DescribeTargetHealth&')) return void response.end(await describeTargetHealth(aws));
+
+    const result = await answer(request.url ?? '', JSON.parse(text || '{}'));
     response
       .writeHead(result === undefined ? 404 : 200, { 'content-type': 'application/json' })
       .end(JSON.stringify(result));
@@ -49,6 +51,19 @@ export async function startAws(clusterName: string): Promise<Aws> {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const aws: Aws = { url, server, functions: new Map(), cluster: undefined, hasAccessEntry: false };
   return aws;
+}
+
+/** Each running pod of the application is a healthy target, as if a load balancer controller had registered it. */
+async function describeTargetHealth({ cluster }: Aws): Promise<string> {
+  const path = '/api/v1/namespaces/pay/pods?labelSelector=part=web&fieldSelector=status.phase=Running';
+  // One story stops the API server.
+  const pods = await cluster?.call<{ items: unknown[] }>('GET', path).catch(() => undefined);
+  const members = (pods?.items ?? []).map(
+    (_, nth) =>
+      `<member><Target><Id>10.0.0.${nth + 1}</Id></Target><TargetHealth><State>healthy</State></TargetHealth></member>`,
+  );
+  const result = `<TargetHealthDescriptions>${members.join('')}</TargetHealthDescriptions>`;
+  return `<DescribeTargetHealthResponse><DescribeTargetHealthResult>${result}</DescribeTargetHealthResult></DescribeTargetHealthResponse>`;
 }
 
 /** Computes the signature again, by the rules of Signature Version 4 and without the driver's signer. */

@@ -48,7 +48,7 @@ describe('decideSync', () => {
     'if the users who can write are %j, with a lag of %i ms, the step says %s',
     (shares, lag_ms, decision) => {
       const observations = shares.map((canWrite, nth) => {
-        const data = { at: timeAt(NOW - 60 + nth), canWrite, regions: [], writer: null, says: '' };
+        const data = { at: timeAt(NOW - 60 + nth), canWrite, regions: [], routedTo: [], writer: null };
         return eventAt({ type: 'users-observed', by: 'muster:reconciler', data }, NOW - 60 + nth);
       });
       expect(decideSync(lag(lag_ms), context(observations))).toMatchObject({ do: decision });
