@@ -66,15 +66,15 @@ async function time(stage: Stage, what: string, act: () => Promise<unknown>, tri
   addTime(stage, what, Math.round((stage.world.clock.now_ms() - start_ms) / tries));
 }
 
-async function timeQueries(stage: Stage, queries: readonly string[], when = ''): Promise<void> {
+async function timeQueries(stage: Stage, queries: readonly string[], tries: number, when = ''): Promise<void> {
   const { checkout, world } = stage;
   for (const query of queries) {
-    for (let tries = 0; tries < QUERY_TRIES; tries += 1) {
+    for (let nth = 0; nth < tries; nth += 1) {
       const { took_ms } = await checkout.measureCommand(world, `/dr ${query.replace('APP', APPS.Slack)}`);
-      addTime(stage, `/dr ${query}${when}`, Math.round(took_ms / QUERY_TRIES));
+      addTime(stage, `/dr ${query}${when}`, Math.round(took_ms / tries));
 
       const ask = () => typeInTerminal(stage, 'ana', query.replace('APP', APPS.terminal));
-      await time(stage, `muster ${query}${when}`, ask, QUERY_TRIES);
+      await time(stage, `muster ${query}${when}`, ask, tries);
     }
   }
 }
@@ -132,16 +132,17 @@ async function tellStory(stage: Stage): Promise<void> {
 
   for (const name of ['readiness', 'watch', 'reconciler', 'reminders'])
     await time(stage, `a run of ${name}`, () => checkout.invoke(world, name));
-  await timeQueries(stage, QUERIES);
+  await timeQueries(stage, QUERIES, QUERY_TRIES);
 
   await timeOperation(stage, 'drill');
   await timeOperation(stage, 'promote', ', planned');
-  await timeQueries(stage, ['report APP']);
+  await timeQueries(stage, ['report APP'], QUERY_TRIES);
   await timeOperation(stage, 'failback');
 
   world.lose(FLEET_HOME);
   await time(stage, 'a run of watch, home lost', () => checkout.invoke(world, 'watch'));
-  await timeQueries(stage, ['status', 'status APP'], ', home lost');
+  // Once only, because later tries would outlast what this one run of the watch has recorded.
+  await timeQueries(stage, ['status', 'status APP'], 1, ', home lost');
   await timeOperation(stage, 'promote', ', home lost');
 }
 

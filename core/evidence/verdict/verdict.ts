@@ -99,7 +99,7 @@ export const DEPLOYMENT_TOPICS = {
 } as const;
 
 const UNSEARCHED_WORK =
-  'work that muster.yaml lacks (schedules, rules, mappings, workers on EC2 or EKS, further ECS clusters)';
+  'work that muster.yaml lacks (schedules, rules, mappings, workers on EC2 or EKS, or elsewhere in ECS)';
 const MAX_NAMED_WORKERS = 8;
 
 const NEVER_CHECKED = [

@@ -12,6 +12,7 @@ import { getTargetZoneId, seedLoadBalancer } from '../../../sandbox/world/seed-b
 import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { seedNeeds } from '../../../sandbox/world/seed-needs.ts';
 import { getSecurityGroupId, seedProtection } from '../../../sandbox/world/seed-protection.ts';
+import { seedTopics } from '../../../sandbox/world/topics.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { SlackClient } from '../../../simulator/slack/client.ts';
 import { Person } from '../../../simulator/slack/person.ts';
@@ -84,6 +85,8 @@ export async function deployNewHome(stay: Stay, next: Config, override?: string)
   );
   const name = getRunbookBucketName(ACCOUNT, getShop(next).home);
   world.services.s3.seedBucket({ name, region: getShop(next).home, versioning: 'Enabled' });
+  // The team deploys the new `Home-*`, and subscribes to its topic.
+  seedTopics(world.services, next);
   stay.world = { ...world, config: next };
 }
 
