@@ -36,6 +36,8 @@ export async function openSandbox(
   const options = ['sandbox', '--browser', '--port', '0', ...args];
   const child = spawn(process.execPath, [MUSTER, ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [said] = (await Promise.race([once(child.stdout, 'data'), once(child, 'close')])) as [unknown];
+  if (child.exitCode !== null) throw new Error(`the sandbox ended with status ${child.exitCode}`);
+
   const stop = async (): Promise<void> => {
     child.kill();
     await once(child, 'close');

@@ -79,7 +79,7 @@ async function playWithConfig(page: Page, yaml: string, play: () => Promise<void
 /** Plays in the sandbox of the read replica's example, with the manual's name for the application and the given regions. */
 function playWithReplica(page: Page, home: string, standby: string, play: () => Promise<void>): Promise<void> {
   const yaml = readFileSync('examples/configs/replica.yaml', 'utf8')
-    .replaceAll(/\bapp\b/g, 'shop')
+    .replaceAll(/(?<!listener\/)\bapp\b/g, 'shop')
     .replaceAll('eu-west-1', home)
     .replaceAll('eu-central-1', standby);
   return playWithConfig(page, yaml, play);
