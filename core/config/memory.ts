@@ -1,7 +1,7 @@
 import type { Config, KeyProblem } from '../base/config/schema.ts';
 
 /** The functions that process all applications in one invocation. Their memory grows with the number of applications. */
-const FLEET_FUNCTIONS = ['watch', 'reconciler', 'command', 'readiness'];
+const FLEET_FUNCTIONS = ['watch', 'reconciler', 'command', 'readiness', 'reminders'];
 /** Memory buys CPU. Confirming an outage takes the watch about 0.5 s of a vCPU for each application, so 7 s at this size. */
 const MEMORY_PER_APPLICATION_MB = 128;
 /** The memory size at which a function gets one full vCPU (Lambda developer guide, "Configure Lambda function memory"). */

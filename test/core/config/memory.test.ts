@@ -13,7 +13,7 @@ const buildFleet = (count: number, maxMemory_mb?: number) => ({
 test.each([
   [2, { watch: 256, readiness: 512, command: 1_024, notify: 512 }],
   [6, { watch: 768, readiness: 768, command: 1_024, notify: 512 }],
-  [14, { watch: 1_769, readiness: 1_769, command: 1_769, notify: 512 }],
+  [14, { watch: 1_769, readiness: 1_769, reminders: 1_769, command: 1_769, notify: 512 }],
 ])('%i applications get %j', (count, sizes) => {
   const fleet = buildFleet(count);
   expect(Object.fromEntries(ALL_FUNCTIONS.map((spec) => [spec.name, chooseMemory_mb(spec, fleet)]))).toMatchObject(
