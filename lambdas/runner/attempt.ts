@@ -19,6 +19,8 @@ export interface Attempt {
   /** When the attempt began, in Unix milliseconds. */
   readonly now_ms: number;
   readonly previousObservation?: PreviousObservation | undefined;
+  /** True for the first attempt of an invocation, which may start a change after `changeUntil_ms`. */
+  readonly isFirst?: boolean | undefined;
 }
 
 /** `approvedApp` is the application's configuration as it was recorded with the request. */

@@ -159,7 +159,8 @@ async function applyDecision(
     case 'stop':
       return STOP_RESULT;
     case 'change': {
-      if (deps.changeUntil_ms !== undefined && deps.getNow_ms() > deps.changeUntil_ms) return repeatIn(1);
+      const isLate = deps.changeUntil_ms !== undefined && deps.getNow_ms() > deps.changeUntil_ms;
+      if (isLate && !attempt.isFirst) return repeatIn(1);
 
       if (decision.closesRound !== undefined) {
         const { closesRound, ...change } = decision;

@@ -14,8 +14,8 @@ const MAX_POLLING_MS = 50_000;
 /** Ends slow observations before the Lambda timeout of 110 s, which leaves time to write to the ledger. */
 const OBSERVE_DEADLINE_MS = 100_000;
 /**
- * After this time, an invocation starts no change, because a call with its retries takes up to 50 s. The first poll is
- * exempt, or a step with slow observations would never make its change.
+ * After this time, an invocation starts no change, because a call with its retries takes up to 50 s. The first attempt
+ * is exempt, or a step with slow observations would never make its change.
  */
 const CHANGE_DEADLINE_MS = 55_000;
 /** How long a poll may reuse the parts of an earlier observation that cannot end the wait. */
@@ -38,6 +38,7 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
     ...baseDeps,
     responseCache: new ResponseCache(baseDeps.getNow_ms),
     observeUntil_ms: invokedAt_ms + OBSERVE_DEADLINE_MS,
+    changeUntil_ms: invokedAt_ms + CHANGE_DEADLINE_MS,
   };
   const isOutOfTime = (ahead_s = 0): boolean => deps.getNow_ms() + 1000 * ahead_s - invokedAt_ms >= MAX_POLLING_MS;
 
@@ -54,11 +55,11 @@ export async function pollStep(step: Step, input: StepInput, baseDeps: PollDepen
         ? lastFullObservation
         : undefined;
 
-    const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + CHANGE_DEADLINE_MS };
     const initialRequestCount = getApplicationRequestCount();
-    const result = await runStep(step, input, attemptDeps, {
+    const result = await runStep(step, input, deps, {
       cachedOperation: isCacheFresh ? cachedOperation : undefined,
       previousObservation,
+      isFirst: isFirstPoll,
     });
     if (!isCacheFresh) ledgerReadAt_ms = pollStart_ms;
     const { status, wait_s, operation, reusable } = result;

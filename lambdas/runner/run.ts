@@ -20,7 +20,7 @@ import { applyPauseVerdict, endPause } from './paused.ts';
 import { CHANGES_ACCEPTED_RESULT } from './perform.ts';
 import { recheckPausedStep, stayPaused } from './recheck.ts';
 import { recordRoundIfDecided } from './round.ts';
-import type { PreviousObservation, Step } from './step.ts';
+import type { Step } from './step.ts';
 import {
   ASK_RESULT,
   DONE_RESULT,
@@ -40,6 +40,10 @@ type RunResult = AttemptResult & {
   readonly isThrottled?: true;
 };
 
+interface RunOptions extends Pick<Attempt, 'previousObservation' | 'isFirst'> {
+  readonly cachedOperation?: Operation | undefined;
+}
+
 /**
  * Makes one attempt of a step. The gate decides whether the step may run, and the step decides what to do. The runner
  * records each change before it makes it. A poll may pass `cachedOperation`, which spares the ledger read and the gate,
@@ -49,17 +53,11 @@ export async function runStep(
   step: Step,
   input: StepInput,
   deps: StepDependencies,
-  {
-    cachedOperation,
-    previousObservation,
-  }: {
-    readonly cachedOperation?: Operation | undefined;
-    readonly previousObservation?: PreviousObservation | undefined;
-  } = {},
+  { cachedOperation, previousObservation, isFirst }: RunOptions = {},
 ): Promise<RunResult> {
   const operation =
     cachedOperation ?? (await recordRoundIfDecided(deps, await requireOperation(deps, input.operation)));
-  const attempt = { step, input, deps, operation, now_ms: deps.getNow_ms(), previousObservation };
+  const attempt = { step, input, deps, operation, now_ms: deps.getNow_ms(), previousObservation, isFirst };
   const initialThrottleCount = getThrottleCount();
   const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : attemptAndRecheck(attempt));
   await deps.updateStallPage?.(operation, result);
@@ -154,6 +152,7 @@ async function attemptAndRecheck(attempt: Attempt): Promise<AttemptResult> {
     operation,
     now_ms,
     previousObservation: undefined,
+    isFirst: false,
   });
   return recheckResult;
 }

@@ -283,3 +283,15 @@ test('a change that follows a late, slow check is left to the next invocation', 
   await run(slow);
   expect(perform).toHaveBeenCalledOnce();
 });
+
+test('of two changes in a row after slow checks, only the first may start late', async () => {
+  const { run, step, sleep } = invocation();
+  const perform = vi.fn(async () => undefined);
+  const slow = step(0, {
+    observe: () => sleep(60_000).then(() => null),
+    decide: () => ({ do: 'change', changes: [SET] }),
+    perform,
+  });
+  expect(await run(slow)).toMatchObject({ status: 'again' });
+  expect(perform).toHaveBeenCalledOnce();
+});
