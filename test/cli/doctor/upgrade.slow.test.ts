@@ -76,7 +76,7 @@ const ROWS: Readonly<Record<string, Evidence>> = {
     ),
   },
   '`muster.yaml` or a Terraform state is UTF-16 without a byte order mark': {
-    validate: /error: .*save the file as UTF-8/s,
+    validate: /error: .*without a byte order mark: save it as UTF-8/s,
     file: Buffer.from(formatShape(['aurora', 'ecs']), 'utf16le'),
   },
   'You keep a policy from `audit --policy`': { doctor: /^warn: .*audit’s policy, print it again/ },

@@ -27,7 +27,7 @@ test('all outages break no rule, and a row without a move says why', { timeout: 
       reason: expect.stringContaining('Route 53'),
       setting: expect.stringContaining('traffic.strategy: stop'),
     },
-    '2025-10': { move: 'none', by: 'people', paged_s: null, waiting_min: expect.closeTo(30, 0) },
+    '2025-10': { move: 'none', by: 'people', paged_s: 60, waiting_min: expect.closeTo(30, 0) },
     '2026-05': { touched: false, move: null, failed_min: 0, reason: expect.stringContaining('does not touch') },
   });
   expect(rows['2025-10']?.failed_min).toBeLessThan(25);
