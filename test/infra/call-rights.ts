@@ -407,6 +407,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   ...ACCELERATOR_RIGHTS,
   ...ROUTE_53_RIGHTS,
   'eventbridge:DescribeRule': rule('events:DescribeRule'),
+  'eventbridge:ListRuleNamesByTarget': () => [ask('events:ListRuleNamesByTarget', '*')],
   'eventbridge:EnableRule': rule('events:EnableRule'),
   'eventbridge:DisableRule': rule('events:DisableRule'),
   'scheduler:GetSchedule': (input, { region }) => [ask('scheduler:GetSchedule', scheduleArn(input, region))],
