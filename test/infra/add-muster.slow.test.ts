@@ -69,8 +69,7 @@ test('a CDK context value overrides its `deployment` setting and prints a notice
   const flags = [
     ['email', 'ops@example.com', 'alarmEmail', '"Endpoint":"ops@example.com"'],
     ['warm', 'yes', 'warmReceiver', '"AWS::Lambda::Alias"'],
-    // Never checked, so a team may name a page that has no address.
-    ['runbook', 'wiki: Muster', 'runbookUrl', 'wiki: Muster#'],
+    ['runbook', 'https://wiki.example.com/muster', 'runbookUrl', 'https://wiki.example.com/muster#'],
   ] as const;
   const app = appWith('choices', Object.fromEntries(flags));
   const error = vi.spyOn(console, 'error').mockImplementation(() => {});
@@ -91,4 +90,7 @@ test('an invalid CDK context value fails synth with the expected format', () => 
     "-c email=ops: write an e-mail address, such as 'ops@example.com'",
   );
   expect(() => addMuster(appWith('bad-warm', { warm: 'maybe' }), options)).toThrow('-c warm=maybe: write yes or no');
+  expect(() => addMuster(appWith('bad-runbook', { runbook: 'wiki' }), options)).toThrow(
+    '-c runbook=wiki: write an address that starts with',
+  );
 });
