@@ -4,7 +4,7 @@ import { tellStory } from '../stories/story.ts';
 import { press, waitForEndOrQuestion } from './steps.ts';
 
 test('status advises no reprotect during a failback, and the plan after a reprotect knows of the new replica', async () => {
-  const broken = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
+  const broken = await tellStory(buildShape(['replica', 'ecs', 'record', 'fence']), async (story) => {
     await story.run('promote shop');
     await story.ask('failback shop');
     await story.attendUntil(({ steps }) => steps.has('recreate-home'));
