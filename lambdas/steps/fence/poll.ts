@@ -14,7 +14,7 @@ import { FENCE_CALL_TIMEOUT_MS, recordFenceChanges, tryFenceChanges } from './ap
 import { observeFence } from './fence-home.ts';
 
 const POLL_INTERVAL_MS = 7_000;
-/** The reconciler starts the next poll within 90 s, and the function times out after 110 s. */
+/** Each run of the reconciler starts another poll, and the function times out after 110 s. */
 const POLL_DURATION_MS = 95_000;
 const START_TIMEOUT_MS = 1_000;
 

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { readDesiredCount } from '../../../sandbox/explorer/truth/truth.ts';
 import { failCalls } from '../../../sandbox/world/api-faults.ts';
+import { turnSchedule } from '../../../sandbox/world/schedules.ts';
 import { breakHome, getMove, loseHome, waitForOutcome, waitUntil } from '../exits/failing-call.ts';
 import { approve } from '../exits/steps.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';
@@ -54,6 +55,34 @@ test('while a move is stuck for ten minutes, a returning home is still stopped w
   });
   expect(brokenRules).toEqual([]);
 });
+
+test.each<[ShapeWord[]]>([
+  [['replica', 'ecs', 'fence']],
+  [['aurora', 'ecs', 'worker']],
+  [['no-db', 'lambda', 'table']],
+])(
+  '%j: after the move, one run of the reconciler also stops a home that returns 30 s after its start',
+  async (words) => {
+    const brokenRules = await tellStory(buildShape(words), async (story) => {
+      const { world } = story;
+      await loseHome(story);
+      await story.run('promote shop');
+
+      // AWS may leave two minutes between two runs.
+      await turnSchedule(world, 'reconciler', 'DISABLED');
+      await story.wait(2);
+      const run = world.lambda.invoke(story.app.config.standby, 'muster-reconciler', {});
+      await story.wait(0.5);
+      story.setHomeServes(true);
+      expect(isHomeStopped(story)).toBe(false);
+
+      expect((await run).functionError).toBeFalsy();
+      expect(isHomeStopped(story)).toBe(true);
+      await turnSchedule(world, 'reconciler', 'ENABLED');
+    });
+    expect(brokenRules).toEqual([]);
+  },
+);
 
 test('a rescue of functions without a database does not wait while Lambda fails at home', async () => {
   const brokenRules = await tellStory(buildShape(['no-db', 'lambda', 'table']), async (story) => {
