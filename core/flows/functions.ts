@@ -98,14 +98,15 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     maxEventAge_s: 3600,
     environment: {},
   },
-  // Only one reconciler runs at a time, so that two never fence the same home at once. A missed run is not repeated.
+  // Only one reconciler runs at a time, so that two never fence the same home at once. A failed run is not repeated.
+  // An event may have to wait for a run of most of a minute, and Lambda's next retry may come a minute after that.
   {
     name: 'reconciler',
     bundle: 'reconciler',
     timeout_s: 60,
     memory_mb: 512,
     maxRetries: 0,
-    maxEventAge_s: 60,
+    maxEventAge_s: 180,
     reservedConcurrency: 1,
     schedule: 'rate(1 minute)',
     environment: {},

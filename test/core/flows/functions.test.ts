@@ -18,7 +18,7 @@ const OURS: Readonly<Record<string, Limits>> = {
   command: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60, onFailureFunction: 'undelivered' },
   approve: { timeout_s: 60, maxRetries: 1, maxEventAge_s: 180, onFailureFunction: 'undelivered' },
   undelivered: { timeout_s: 30, maxRetries: 2, maxEventAge_s: 3600 },
-  reconciler: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
+  reconciler: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 180, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
   released: {
     timeout_s: 60,
     maxRetries: 2,

@@ -84,6 +84,29 @@ test.each<[ShapeWord[]]>([
   },
 );
 
+test('a run of the reconciler that has to wait for the second read of the one before is not dropped', async () => {
+  const brokenRules = await tellStory(buildShape(['replica', 'ecs', 'fence']), async (story) => {
+    const { world } = story;
+    await loseHome(story);
+    await story.run('promote shop');
+    await turnSchedule(world, 'reconciler', 'DISABLED');
+    await story.wait(3);
+
+    const since_ms = story.now_ms();
+    const [region, name] = [story.app.config.standby, 'muster-reconciler'];
+    const run = world.lambda.invoke(region, name, {});
+    await world.clock.sleep(2_000);
+    world.lambda.invokeAsync(region, name, {});
+    await run;
+    await story.wait(2);
+
+    const logs = world.lambda.logs.filter(({ at_ms, functionName }) => at_ms >= since_ms && functionName === name);
+    expect(logs.filter(({ message }) => message.startsWith('START'))).toHaveLength(2);
+    await turnSchedule(world, 'reconciler', 'ENABLED');
+  });
+  expect(brokenRules).toEqual([]);
+});
+
 test('a rescue of functions without a database does not wait while Lambda fails at home', async () => {
   const brokenRules = await tellStory(buildShape(['no-db', 'lambda', 'table']), async (story) => {
     await breakHome(story);
