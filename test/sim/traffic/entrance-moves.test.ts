@@ -95,6 +95,8 @@ describe('in a lost region', () => {
       expect(readEntrances(story)).toEqual([STANDBY, 'down']);
       const skipped_ms = story.now_ms();
       await story.people.attend('approve', 20);
+      // The message follows the operation's end by a moment.
+      await story.world.clock.sleep(5_000);
       expect(story.readSlack(skipped_ms)).toContain('Not all users are served.');
       expect(story.readSlack(skipped_ms)).toContain(`make api.example.org work in ${STANDBY}.`);
       await story.wait(4);
