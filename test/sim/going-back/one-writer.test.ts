@@ -10,12 +10,6 @@ type Tell = Parameters<typeof tellAcrossReleases>[1];
 beforeEach(({ skip }) => requirePreviousRelease(skip));
 afterAll(removePreviousRelease);
 
-function removeKeys(text: string, ...keys: string[]) {
-  const file = JSON.parse(text);
-  for (const key of keys) delete file.applications.shop[key];
-  return JSON.stringify(file);
-}
-
 test('the previous release finishes a move that it takes over in the middle of the stop', async () => {
   const brokenRules = await tellAcrossReleases(formatShape(['no-db', 'ecs', 'table']), async (story, { deploy }) => {
     await deploy('current');
@@ -55,5 +49,5 @@ test('the previous release reads the operations of a `lambda` service with a que
     expect(await story.look('status shop details')).toContain('us-east-2');
     await expectReadableLedger(story);
   };
-  expect(await tellAcrossReleases(text, tell, {}, removeKeys(text, 'services', 'queues'))).toEqual([]);
+  expect(await tellAcrossReleases(text, tell)).toEqual([]);
 });

@@ -38,7 +38,7 @@ async function verifyLedger(story: Story): Promise<string[]> {
 /** Returns the steps whose data the previous release would hide. The compiler cannot see that, because the data is `unknown`. */
 async function listUnreadableSteps({ world }: Story): Promise<string[]> {
   const { STEP_DEFINITIONS } =
-    await importPrevious<typeof import('../../../core/flows/registry.ts')>('core/operations/registry.ts');
+    await importPrevious<typeof import('../../../core/flows/registry.ts')>('core/flows/registry.ts');
   return [...world.ledger().values()].flat().flatMap(({ event: { type, data } }) => {
     if (type !== 'step-done' || data.data === undefined) return [];
     const schema = STEP_DEFINITIONS.find(({ id }) => id === data.step)?.dataSchema;
@@ -48,10 +48,8 @@ async function listUnreadableSteps({ world }: Story): Promise<string[]> {
 
 /** Returns the notes and acts that the previous release's `notify` could not draw, if it had fallen behind. */
 async function listUnwordedKinds({ world }: Story): Promise<string[]> {
-  const { formatNote } =
-    await importPrevious<typeof import('../../../core/wording/notes.ts')>('core/engine/format/notes.ts');
-  const { formatAct } =
-    await importPrevious<typeof import('../../../core/wording/acts.ts')>('core/engine/format/acts.ts');
+  const { formatNote } = await importPrevious<typeof import('../../../core/wording/notes.ts')>('core/wording/notes.ts');
+  const { formatAct } = await importPrevious<typeof import('../../../core/wording/acts.ts')>('core/wording/acts.ts');
   return [...world.ledger().values()].flat().flatMap(({ event: { type, data } }) => {
     if (type === 'step-noted') return formatNote(data.note) ? [] : data.note.kind;
     if (type === 'step-acting' || type === 'fence-acting') return formatAct(data.act) ? [] : data.act.kind;

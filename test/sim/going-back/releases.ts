@@ -53,7 +53,6 @@ async function loadPreviousArtifacts(text: string): Promise<Artifacts> {
     bundles: readFolder('dist/direct', '.cjs'),
     machines: readFolder('statemachines', '.asl.json'),
     constants: { MUSTER_CONFIG: JSON.stringify(config), MUSTER_RIGHTS: formatRightsConstant(config) },
-    variables: { MUSTER_PREFIX: 'muster' },
   };
 }
 
@@ -66,19 +65,15 @@ export interface Deployer {
   replace(release: Release): void;
 }
 
-/**
- * Plays a story in one deployment, which begins with the previous release and keeps its ledger. `previousText` is the
- * file without what only this release supports.
- */
+/** Plays a story in one deployment, which begins with the previous release and keeps its ledger. */
 export async function tellAcrossReleases(
   text: string,
   tell: (story: Story, deployer: Deployer) => Promise<void>,
   setup: Setup = {},
-  previousText: string = text,
 ): Promise<Failure[]> {
   const config = parseConfigOrThrow(text);
   const { artifacts: current } = await loadWithDirectTransport(config, { name: 'story' });
-  const previous = await loadPreviousArtifacts(previousText);
+  const previous = await loadPreviousArtifacts(text);
   // A simulated update deletes no function, so one that the previous release lacks keeps its code.
   const artifacts = { current, previous: { ...previous, bundles: { ...current.bundles, ...previous.bundles } } };
 

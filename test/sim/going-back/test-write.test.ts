@@ -8,8 +8,7 @@ beforeEach(({ skip }) => requirePreviousRelease(skip));
 afterAll(removePreviousRelease);
 
 test('the previous release reads a move whose application accepted `test-write`, with the same hash', async () => {
-  const previousText = formatShape(['aurora', 'ecs', 'stop', 'no-write-url']);
-  const file = JSON.parse(previousText);
+  const file = JSON.parse(formatShape(['aurora', 'ecs', 'stop', 'no-write-url']));
   file.applications.shop.readiness = { leaveOut: [{ check: 'test-write', why: 'no route' }] };
 
   const tell: Parameters<typeof tellAcrossReleases>[1] = async (story, { replace }) => {
@@ -25,5 +24,5 @@ test('the previous release reads a move whose application accepted `test-write`,
     expect(await story.look('status shop details')).toContain('us-west-2');
     await expectReadableLedger(story);
   };
-  expect(await tellAcrossReleases(JSON.stringify(file), tell, {}, previousText)).toEqual([]);
+  expect(await tellAcrossReleases(JSON.stringify(file), tell)).toEqual([]);
 });
