@@ -110,7 +110,7 @@ const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = {
   // For EC2, `homeReferencesCheck` only lists the parts of an instance that Muster cannot inspect.
   ec2: [...EC2_CHECKS, homeReferencesCheck],
   eks: [...EKS_CHECKS, ...CONTAINER_CHECKS],
-  lambda: LAMBDA_CHECKS,
+  lambda: [...LAMBDA_CHECKS, homeReferencesCheck, queuesCheck, userPoolsCheck, cachesCheck, databaseProxiesCheck],
   function: [...FUNCTION_CHECKS, ...CONTAINER_CHECKS],
 };
 const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
