@@ -3,7 +3,7 @@ import type { StepState } from './folds/steps.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
 import { findStoppedCall } from './stopped-call.ts';
-import { getUserState } from './users.ts';
+import { findFirstUserStoppingAct, getUserState } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
 /**
@@ -85,6 +85,8 @@ export function getStall_s(
   const writerReadyAt = isBeforeWriter ? state.startedAt : move.steps.get('promote-database')?.endedAt;
   const areUsersWaiting =
     isTrafficWait ||
+    // The health endpoint may belong to a part that could not be stopped.
+    (state?.step === 'stop-writes' && findFirstUserStoppingAct(move) !== undefined) ||
     hasReachedGoal(move, 'promote-database') ||
     hasReachedGoal(move, 'switch-traffic') ||
     ['down', 'suspect'].includes(getUserState(move).state);
