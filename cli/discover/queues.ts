@@ -1,14 +1,16 @@
 /** Finds the pairs of SQS queues whose messages follow a move. */
 
+import { areFedAlike } from '../../core/aws/queues.ts';
 import { MAX_QUEUES } from '../../core/base/config/workers.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { QueueAddress } from '../../core/data/queues.ts';
-import type { ApplicationDraft, QueuePair } from './application-draft.ts';
+import type { ApplicationDraft, QueuePair, WorkerDraft } from './application-draft.ts';
 import type { Inventory } from './inventory.ts';
 import { classifyWorker } from './likely-workers.ts';
 import { indexBy } from './lookup.ts';
 import { listEcsServices, type ServiceDraft } from './services.ts';
 import { listVariables } from './variables.ts';
+import { canServeBoth } from './write/write-both-regions.ts';
 import { formatNameList } from './write/yaml.ts';
 
 /** How sure it is that an application consumes a queue. A service that takes requests may only send to it. */
@@ -35,6 +37,23 @@ function pairByVariable(service: ServiceDraft, inventory: Inventory): readonly R
       return standby ? [{ home, standby }] : [];
     });
   });
+}
+
+/** Returns whether both queues get each job. */
+const hasSameJobs = (draft: ApplicationDraft, names: QueuePair, inventory: Inventory): boolean =>
+  areFedAlike(
+    { data: [...draft.stores] },
+    SIDES.map((side) => inventory[side].queuePolicies?.get(names[side])),
+  );
+
+/** Leaves a consumer alone that is on in both regions, if each region needs its own: for its users, or for its copies. */
+export function withoutRegionalConsumers(draft: ApplicationDraft, inventory: Inventory): ApplicationDraft {
+  const isRegional = ({ home, standby }: WorkerDraft): boolean =>
+    standby.isEnabled &&
+    'source' in home &&
+    'source' in standby &&
+    (canServeBoth(draft) || hasSameJobs(draft, { home: home.source, standby: standby.source }, inventory));
+  return { ...draft, workers: draft.workers.filter((worker) => !isRegional(worker)) };
 }
 
 /** Returns the pairs that a draft's mappings read and its variables name, the surest first. */
@@ -91,7 +110,9 @@ export function addQueues(drafts: readonly ApplicationDraft[], inventory: Invent
       if (owners.length > 1)
         obstacle = `${formatNameList(owners)} use it. CHECK: add { home: ${home}, standby: ${standby} } to queues of the one that consumes it`;
 
-      if (!owners.includes(draft.name)) notes.push(`its queue ${home} moves with ${formatNameList(owners)}`);
+      if (hasSameJobs(draft, { home, standby }, inventory))
+        notes.push(`its queues ${home} and ${standby} both get each job, so none is forwarded`);
+      else if (!owners.includes(draft.name)) notes.push(`its queue ${home} moves with ${formatNameList(owners)}`);
       else if (obstacle === undefined) queues.push({ home, standby });
       else notes.push(`a move would leave the jobs of the queue ${home} behind: ${obstacle}`);
     }

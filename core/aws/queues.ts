@@ -1,5 +1,7 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
 import { isDenialCode } from '../base/observed.ts';
 import { createWildcardMatcher } from '../base/wildcards.ts';
+import { listStoresOfKind } from '../data/stores.ts';
 
 /** SQS takes 1 MiB in one call (API reference, SendMessageBatch). */
 const MAX_BATCH_BYTES = 1_000_000;
@@ -28,8 +30,23 @@ export interface JobObstacle {
   readonly mayPass: boolean;
 }
 
-/** Returns the obstacle if both queues' policies admit the same topic, which then gives each job to both. */
-export function findSharedTopic(sourcePolicy: string, targetPolicy: string): JobObstacle | undefined {
+/**
+ * Returns the obstacle if both queues get each job: their policies admit the same topic, or the two sides of a
+ * replicated bucket, which reports a copy as a new object too.
+ */
+export function findSharedSender(
+  app: Pick<ApplicationConfig, 'data'>,
+  sourcePolicy: string,
+  targetPolicy: string,
+): JobObstacle | undefined {
+  const bucket = listStoresOfKind(app, 's3-bucket').find(({ home, standby }) =>
+    [sourcePolicy, targetPolicy].every((policy) => [home, standby].some((name) => policy.includes(`:s3:::${name}"`))),
+  );
+  if (bucket !== undefined) {
+    const cause = `the replicated bucket ${bucket.home} feeds both queues, and its jobs would run twice`;
+    return { cause, fix: 'Remove the pair from queues in muster.yaml', mayPass: false };
+  }
+
   const listTopics = (policy: string): readonly string[] => policy.match(/arn:[\w*-]+:sns:[\w*:.-]+/g) ?? [];
   const topic = listTopics(sourcePolicy).find((one) =>
     listTopics(targetPolicy).some((other) => createWildcardMatcher(one)(other) || createWildcardMatcher(other)(one)),
@@ -37,6 +54,15 @@ export function findSharedTopic(sourcePolicy: string, targetPolicy: string): Job
   if (topic === undefined) return undefined;
   const fix = 'If it does, remove the pair from queues in muster.yaml. If not, name the exact topic in each policy';
   return { cause: `the topic ${topic} may feed both queues, and its jobs would run twice`, fix, mayPass: false };
+}
+
+/** An ARN with a wildcard does not prove that the other queue has the same jobs. */
+const WILDCARD_PATTERN = /arn:[^"]*\*[^"]*/g;
+
+/** Returns whether the policies of two queues prove that both get each job. */
+export function areFedAlike(app: Pick<ApplicationConfig, 'data'>, policies: readonly (string | undefined)[]): boolean {
+  const [one = '', other = ''] = policies.map((policy) => policy?.replaceAll(WILDCARD_PATTERN, ''));
+  return findSharedSender(app, one, other) !== undefined;
 }
 
 /** A call or an entry that SQS did not accept. It has no text, because SQS's text may quote a message. */

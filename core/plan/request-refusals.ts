@@ -15,7 +15,7 @@ export function withRequestRefusals(result: PlanResult, app: ApplicationConfig, 
   // In a lower mode, the plan is only advice for a move by hand.
   if (!result.ok || !isMove(result.value.plan) || !mayMove(app)) return result;
   const { plan, facts } = result.value;
-  const { replayWarning, unlistedQueues = [] } = topology.earlier ?? {};
+  const { replayWarning, unlistedQueues = [], unsafeMove } = topology.earlier ?? {};
 
   // A health check may have moved users away from a failing home, and the watch may know more than this observation.
   const mayUsersFail = facts.alert !== undefined || classifyUsers(facts.users) === 'suspect' || isRescue(app, topology);
@@ -24,6 +24,7 @@ export function withRequestRefusals(result: PlanResult, app: ApplicationConfig, 
   const stopRefusal = canWait && areUsersServed(facts.users) ? checkOneWriter(plan, app, topology) : undefined;
   if (stopRefusal !== undefined) return err(stopRefusal);
   if (canWait && replayWarning !== undefined) return err(refuse('stream-repeats', { warning: replayWarning }));
+  if (canWait && unsafeMove !== undefined) return err(refuse('unsafe-move', unsafeMove));
 
   // A real move goes on, because its jobs follow once the file lists their queue.
   if (unlistedQueues.length > 0 && plan.drill?.isLive && isMoveFromHome(plan))

@@ -40,7 +40,9 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
   const [uncopiedDatabase] = listFindingSubjects(findings, 'home-database');
   const stoppedWorkers = listFindingSubjects(findings, 'worker-off');
   const unlistedQueues = listUnlistedQueues(findings);
+  const unsafeMove = findings.find((finding) => isFindingOfKind(finding, 'unsafe-move'));
   return {
+    ...(unsafeMove && { unsafeMove: { what: unsafeMove.what, fix: unsafeMove.fix } }),
     ...(unlistedQueues.length > 0 && { unlistedQueues }),
     ...(uncopiedDatabase && { uncopiedDatabase }),
     ...(stoppedWorkers.length > 0 && { stoppedWorkers }),

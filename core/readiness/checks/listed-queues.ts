@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { findSharedTopic } from '../../aws/queues.ts';
+import { findSharedSender } from '../../aws/queues.ts';
 import { SIDES, type Side } from '../../base/side.ts';
 import {
   addPlace,
@@ -56,7 +56,7 @@ async function checkPair(context: CheckContext, pair: QueuePair, idPrefix: strin
       return addPlace({ side }, warn(`${idPrefix}${side}`, what, 'create it, or fix queues in muster.yaml'));
     });
 
-  const obstacle = findSharedTopic(queues[0]?.Policy ?? '', queues[1]?.Policy ?? '');
+  const obstacle = findSharedSender(app, queues[0]?.Policy ?? '', queues[1]?.Policy ?? '');
   if (obstacle === undefined) return [PASS];
   return [
     warn(`${idPrefix}topic`, `Muster would forward no job of ${pair.home}, because ${obstacle.cause}`, obstacle.fix),

@@ -1,4 +1,4 @@
-import { findSharedTopic } from '../../aws/queues.ts';
+import { areFedAlike } from '../../aws/queues.ts';
 import { getOtherSide, SIDES, type Side } from '../../base/side.ts';
 import { type CheckContext, ignoreAbsent, ReadError } from '../../checks/check.ts';
 import { isOutOfReach } from '../../checks/reach.ts';
@@ -17,9 +17,6 @@ interface Reference extends QueueAddress {
   readonly source: string;
   readonly isMapping: boolean;
 }
-
-/** An ARN with a wildcard does not prove that the other queue has the same jobs. */
-const WILDCARD_PATTERN = /arn:[^"]*\*[^"]*/g;
 
 type References = Readonly<Record<Side, readonly Reference[]>>;
 
@@ -47,9 +44,8 @@ export async function findQueuePairs(
   return queues.flatMap(({ pair, policies }) => {
     const isMissing = SIDES.some((side, index) => side !== pair.guessedSide && policies[index] === undefined);
     const isDeadLetterQueue = SIDES.some((side) => redrivePolicies.includes(`:${pair[side]}"`));
-    const [homePolicy = '', standbyPolicy = ''] = policies.map((one) => one?.Policy?.replaceAll(WILDCARD_PATTERN, ''));
-    const isFedByOneTopic = findSharedTopic(homePolicy, standbyPolicy) !== undefined;
-    return isWanted(pair) && !isMissing && !isDeadLetterQueue && !isFedByOneTopic ? [pair] : [];
+    const policyTexts = policies.map((one) => one?.Policy);
+    return isWanted(pair) && !isMissing && !isDeadLetterQueue && !areFedAlike(context.app, policyTexts) ? [pair] : [];
   });
 }
 

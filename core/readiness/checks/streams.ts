@@ -1,6 +1,7 @@
 import * as v from 'valibot';
+import { areFedAlike } from '../../aws/queues.ts';
 import { mayMove } from '../../base/mode.ts';
-import { getOtherSide, type Side } from '../../base/side.ts';
+import { getOtherSide, SIDES, type Side } from '../../base/side.ts';
 import {
   type CheckContext,
   type CheckOutcome,
@@ -14,6 +15,7 @@ import {
   warn,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
+import { listQueueNames } from '../../data/queues.ts';
 import {
   formatReplayWarning,
   isGlobalTableStream,
@@ -21,6 +23,7 @@ import {
   listPossibleReplayers,
   type MappingConfig,
 } from '../../data/streams.ts';
+import { readQueuePolicies } from './listed-queues.ts';
 
 /** DynamoDB keeps a stream's records this long, and so does Kinesis by default. */
 const STREAM_RETENTION_MS = 24 * 3_600_000;
@@ -55,23 +58,45 @@ export const readMapping = (
 
 export const streamWorkersCheck: ReadinessCheck = {
   id: 'stream-workers',
-  title: 'Workers that read the stream of a global table',
-  why: 'Each region’s stream keeps both regions’ writes for 24 hours, and a mapping resumes where it stopped. So a move repeats the other region’s work.',
-  run: async (context) => {
-    const workers = listPossibleReplayers(context.app);
-    if (workers.length === 0) return [];
-
-    const mappings = await Promise.all(workers.map((worker) => readMapping(context, worker, 'standby')));
-    const names = workers
-      .filter((_, index) => isGlobalTableStream(context.app, mappings[index]?.EventSourceArn))
-      .map(({ name }) => name);
-    if (names.length === 0) return [PASS];
-
-    const id = formatFindingId({ kind: 'replays', subject: names.join(', ') });
-    const effect = mayMove(context.app) ? ', so Muster refuses a planned move' : '';
-    return [fail(id, `${formatReplayWarning(names)}${effect}`, REPLAY_FIX)];
-  },
+  title: 'Workers that get the work of both regions',
+  why: 'A global table’s stream keeps both regions’ writes for 24 hours, and a queue its copy of each job for days. So a move repeats the other region’s work.',
+  run: (context) => checkEach([checkTableStreams, checkTwinQueues], (check) => check(context)),
 };
+
+async function checkTableStreams(context: CheckContext): Promise<readonly CheckOutcome[]> {
+  const workers = listPossibleReplayers(context.app);
+  if (workers.length === 0) return [];
+
+  const mappings = await Promise.all(workers.map((worker) => readMapping(context, worker, 'standby')));
+  const names = workers
+    .filter((_, index) => isGlobalTableStream(context.app, mappings[index]?.EventSourceArn))
+    .map(({ name }) => name);
+  if (names.length === 0) return [PASS];
+
+  const id = formatFindingId({ kind: 'replays', subject: names.join(', ') });
+  const effect = mayMove(context.app) ? ', so Muster refuses a planned move' : '';
+  return [fail(id, `${formatReplayWarning(names)}${effect}`, REPLAY_FIX)];
+}
+
+/** Returns the policy of the queue that a mapping reads, if it reads one. */
+export async function readSourcePolicy(context: CheckContext, side: Side, arn = ''): Promise<string | undefined> {
+  const [queue] = listQueueNames('', arn);
+  return queue && (await readQueuePolicies(context, side, queue.name))?.Policy;
+}
+
+/** If both queues get each job, the idle one collects what the other region has done. */
+const checkTwinQueues = (context: CheckContext): Promise<readonly CheckOutcome[]> =>
+  checkEach(listMappings(context.app), (worker) => {
+    const readPolicy = async (side: Side): Promise<string | undefined> =>
+      readSourcePolicy(context, side, (await readMapping(context, worker, side))?.EventSourceArn);
+    const id = formatFindingId({ kind: 'unsafe-move', subject: `twin-queues ${worker.name}` });
+    const what = `both queues of ${worker.name} get each job, so a move would run days of finished jobs again`;
+    const fix = `let each job enter only one queue. Or let ${worker.name} skip what either region has handled, and add stream-workers to readiness.leaveOut`;
+    const pending = Promise.all(SIDES.map(readPolicy)).then((policies) =>
+      areFedAlike(context.app, policies) ? [fail(id, what, fix)] : [],
+    );
+    return skipIfUnread(pending, `the queues of ${worker.name}`, [id]);
+  });
 
 /** Names each regional stream whose consumer the last move has switched off. The warning lasts for a day. */
 export function checkStoppedStreams(context: CheckContext): Promise<readonly CheckOutcome[]> {

@@ -21,6 +21,7 @@ import { warnIfAbsent } from './named-parts.ts';
 
 const WorkerResponse = v.object({
   State: v.string(),
+  EventSourceArn: v.optional(v.string()),
   EventPattern: v.optional(v.string()),
   ScheduleExpression: v.optional(v.string()),
   Target: v.optional(v.object({ RoleArn: v.optional(v.string()) })),
@@ -96,7 +97,8 @@ export const workersCheck: ReadinessCheck = {
       if (states.every(isDisabled)) return [warnOfStoppedWorker(app, worker)];
       const mayBeLeftOn =
         isScaleInPending && worker.kind === 'eventbridge-rule' && isForOwnEvents(trigger, worker.home.bus);
-      if (!states.every(isEnabled) || mayBeLeftOn) return [pass(`${subject}: ${State}`)];
+      const readsQueue = trigger.EventSourceArn?.split(':')[2] === 'sqs';
+      if (!states.every(isEnabled) || mayBeLeftOn || readsQueue) return [pass(`${subject}: ${State}`)];
       const what = `the worker ${worker.name} is enabled in both regions, so its jobs may run twice`;
       return [
         warn(`twice ${worker.name}`, what, 'disable it in the region without users, also in your infrastructure code'),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { chooseBatch, findSharedTopic } from '../../../core/aws/queues.ts';
+import { chooseBatch, findSharedSender } from '../../../core/aws/queues.ts';
+import { getShop } from '../fixture.ts';
 
 test('a batch has one job of each FIFO group, stays within 1 MiB, and is never empty', () => {
   const choose = (...jobs: readonly (readonly [number, string?])[]) => {
@@ -21,7 +22,7 @@ test.each([
 ])('queues whose policies admit %s', (_, one, other, isShared) => {
   const toPolicy = (topic: string): string => JSON.stringify({ 'aws:SourceArn': [`arn:aws:sns:${topic}`] });
 
-  expect(findSharedTopic(toPolicy(one), toPolicy(other)) !== undefined).toBe(isShared);
-  expect(findSharedTopic(toPolicy(other), toPolicy(one)) !== undefined).toBe(isShared);
-  expect(findSharedTopic(toPolicy(one), '')).toBeUndefined();
+  expect(findSharedSender(getShop(), toPolicy(one), toPolicy(other)) !== undefined).toBe(isShared);
+  expect(findSharedSender(getShop(), toPolicy(other), toPolicy(one)) !== undefined).toBe(isShared);
+  expect(findSharedSender(getShop(), toPolicy(one), '')).toBeUndefined();
 });
