@@ -43,6 +43,7 @@ import { fenceCheck, listenerCheck } from './checks/listeners.ts';
 import { loadBalancersCheck } from './checks/load-balancers.ts';
 import { buildProjectsCheck, globalDatastoresCheck, smokeTestsCheck } from './checks/named-parts.ts';
 import { otherDatabasesCheck } from './checks/other-databases.ts';
+import { otherFunctionsCheck } from './checks/other-functions.ts';
 import { otherServicesCheck } from './checks/other-services.ts';
 import { ownPartsCheck } from './checks/own-parts.ts';
 import { ownStepsCheck } from './checks/own-steps.ts';
@@ -140,6 +141,7 @@ export const GENERAL_CHECKS = [
   databaseNamesCheck,
   homeDatabaseCheck,
   otherDatabasesCheck,
+  otherFunctionsCheck,
   databaseSettingsCheck,
   standbyRpoCheck,
   ttlCheck,

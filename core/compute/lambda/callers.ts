@@ -9,31 +9,36 @@ const EVENT_HISTORY_DAYS = 14;
 
 const MappingsResponse = listSchema(
   'EventSourceMappings',
-  v.object({ UUID: v.string(), FunctionArn: v.string(), State: v.optional(v.string()) }),
+  v.object({
+    UUID: v.string(),
+    FunctionArn: v.string(),
+    State: v.optional(v.string()),
+    EventSourceArn: v.optional(v.string()),
+  }),
 );
 const MetricsResponse = listSchema(
   'MetricDataResults',
   v.object({ Id: v.string(), Values: v.optional(v.array(v.number()), []) }),
 );
 
+/** One list serves all functions and applications, and also has the mappings of aliases. */
+export async function readMappings({ app, read }: CheckContext, side: Side) {
+  const action = 'lambda:ListEventSourceMappings';
+  const mappings = await read({ action, region: app[side], input: {}, schema: MappingsResponse });
+  return mappings.map(({ FunctionArn, ...mapping }) => ({ ...mapping, name: FunctionArn.split(':')[6] ?? '' }));
+}
+
 /** Finds the mappings that would go on polling for a stopped function. Muster disables only those under `workers`. */
 export async function checkMappings(
-  { app, read }: CheckContext,
+  context: CheckContext,
   service: ServiceOfKind<'lambda'>,
   side: Side,
 ): Promise<readonly CheckOutcome[]> {
-  const region = app[side];
-  // One list serves all functions and applications, and also has the mappings of aliases.
-  const mappings = await read({
-    action: 'lambda:ListEventSourceMappings',
-    region,
-    input: {},
-    schema: MappingsResponse,
-  });
+  const { app } = context;
+  const [region, mappings] = [app[side], await readMappings(context, side)];
   const workerIds = app.workers.flatMap((worker) => (worker.kind === 'event-source-mapping' ? worker[side].uuid : []));
 
-  return mappings.flatMap(({ UUID, FunctionArn, State }) => {
-    const name = FunctionArn.split(':')[6] ?? '';
+  return mappings.flatMap(({ UUID, name, State }) => {
     if (!service[side].functions.includes(name) || workerIds.includes(UUID) || State === 'Disabled') return [];
     return fail(
       `mapping ${UUID}`,

@@ -9,6 +9,10 @@ import { formatStoppedRegions } from '../switches.ts';
 export const lacksServices = (app: Pick<ApplicationConfig, 'services'> | undefined): boolean =>
   app?.services.length === 0;
 
+/** With Aurora, an application of functions needs no service. */
+export const mayRunOnLambda = (app: ApplicationConfig): boolean =>
+  app.services.some(({ kind }) => kind === 'lambda') || (lacksServices(app) && hasDatabase(app));
+
 /**
  * Returns whether the application may keep running in the source region. Muster has no services to stop, and each
  * region writes to its own data in normal operation.

@@ -4,6 +4,7 @@ import { bucketNamesCheck } from '../containers/bucket-names.ts';
 import { listenerRulesCheck } from '../requests/listener-rules.ts';
 import { nameCertificatesCheck } from '../requests/name-certificates.ts';
 import { databaseNamesCheck } from './database-names.ts';
+import { otherFunctionsCheck } from './other-functions.ts';
 import { otherServicesCheck } from './other-services.ts';
 import { checkWriterAddress } from './writer-address.ts';
 
@@ -12,6 +13,7 @@ const NAMING_CHECKS: readonly ReadinessCheck[] = [
   listenerRulesCheck,
   nameCertificatesCheck,
   otherServicesCheck,
+  otherFunctionsCheck,
   bucketNamesCheck,
   { ...databaseNamesCheck, run: checkWriterAddress },
 ];

@@ -1,0 +1,8 @@
+import { NAME_PREFIX } from '../base/names.ts';
+
+export const isTeamWorkflow = ({ name = '' }: { readonly name?: string | undefined }): boolean =>
+  !name.startsWith(`${NAME_PREFIX}-`);
+
+/** Returns whether the definition of a state machine names a function, alone or in an ARN. */
+export const callsFunction = (definition: string, name: string): boolean =>
+  new RegExp(`(:function:|"FunctionName":\\s*")${name}[":]`).test(definition);
