@@ -1,11 +1,13 @@
 import * as v from 'valibot';
-import type { Side } from '../../base/side.ts';
+import { getOtherSide, type Side } from '../../base/side.ts';
 import { type CheckContext, type CheckOutcome, fail } from '../../checks/check.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
 import type { ServiceOfKind } from '../rules.ts';
 
 const DAY_S = 86_400;
 const EVENT_HISTORY_DAYS = 14;
+/** The schedules of two regions tick at different instants, and are deployed one after the other. */
+const CLOCK_TOLERANCE = 0.005;
 
 const MappingsResponse = listSchema(
   'EventSourceMappings',
@@ -48,15 +50,12 @@ export async function checkMappings(
   });
 }
 
-/**
- * Finds the functions that get asynchronous events, which Lambda does not retry at a reserved concurrency of 0 (Lambda
- * Developer Guide, "Retaining records of asynchronous invocations").
- */
-export async function checkAsyncEvents(
+/** Returns how many asynchronous events each function of a service got. */
+async function countAsyncEvents(
   { app, now, read }: CheckContext,
   service: ServiceOfKind<'lambda'>,
   side: Side,
-): Promise<readonly CheckOutcome[]> {
+): Promise<readonly number[]> {
   const { functions } = service[side];
   const MetricDataQueries = functions.map((Value, index) => {
     const Dimensions = [{ Name: 'FunctionName', Value }];
@@ -71,8 +70,29 @@ export async function checkAsyncEvents(
     schema: MetricsResponse,
   });
 
-  return functions
-    .filter((_, index) => results.some(({ Id, Values }) => Id === `f${index}` && Values.some((count) => count > 0)))
+  return functions.map((_, index) => sum(results.flatMap(({ Id, Values }) => (Id === `f${index}` ? Values : []))));
+}
+
+const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
+
+/**
+ * Finds the functions that get asynchronous events, which Lambda does not retry at a reserved concurrency of 0 (Lambda
+ * Developer Guide, "Retaining records of asynchronous invocations"). If the other region gets as many, a clock or a shared
+ * source sends them, such as a schedule that keeps a function warm. A stop then drops nothing that users have caused.
+ */
+export async function checkAsyncEvents(
+  context: CheckContext,
+  service: ServiceOfKind<'lambda'>,
+  side: Side,
+): Promise<readonly CheckOutcome[]> {
+  const { app } = context;
+  const counts = await countAsyncEvents(context, service, side);
+  if (sum(counts) === 0) return [];
+  const twinCount = sum(await countAsyncEvents(context, service, getOtherSide(side)));
+  if (sum(counts) <= twinCount * (1 + CLOCK_TOLERANCE)) return [];
+
+  return service[side].functions
+    .filter((_, index) => (counts[index] ?? 0) > 0)
     .map((name) =>
       fail(
         `events ${name} in ${app[side]}`,
