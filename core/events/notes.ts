@@ -15,6 +15,8 @@ export interface JobsNote {
   readonly cause: string | undefined;
   /** True if jobs may have left the queue without following. */
   readonly mayLackJobs: boolean;
+  /** The jobs that have become dead letters since the request, if any. */
+  readonly dead?: { readonly arn: string; readonly count: number } | undefined;
   /** False if the note only updates the numbers, and gets no line in the thread. */
   readonly isNews: boolean;
   readonly words: string;

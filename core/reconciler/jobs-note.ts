@@ -5,7 +5,7 @@ import { formatCount } from '../base/units.ts';
 import type { JobsNote } from '../events/notes.ts';
 import { findMoveJobs, listJobsNotes } from '../operation/jobs.ts';
 import { secondsSince } from '../operation/waiting.ts';
-import { MISSING_JOBS_TEXT } from '../wording/jobs.ts';
+import { formatDeadLetters, formatRedriveAdvice, MISSING_JOBS_TEXT } from '../wording/jobs.ts';
 import { formatUtc } from '../wording/text.ts';
 import type { JobRoute } from './job-route.ts';
 
@@ -17,6 +17,8 @@ export interface JobsObserved {
   readonly waiting?: number;
   readonly retention_s?: number;
   readonly obstacle: JobObstacle | undefined;
+  /** All jobs in its dead-letter queue. Undefined if they were not counted. */
+  readonly dead?: JobsNote['dead'];
 }
 
 /** How long an obstacle that may pass must last before people are asked to act. */
@@ -42,7 +44,9 @@ export function decideJobsNote(
 
   const state = decideState(observed, last, age_s, move.plan.forced);
   const cause = state === 'followed' ? undefined : obstacle?.cause;
-  if (state === undefined || (state === last.state && cause === last.cause && sent === 0)) return undefined;
+  const dead = observed.dead === undefined ? last.dead : findNewDeadLetters(observed.dead, move);
+  const areCountsSame = sent === 0 && dead?.count === last.dead?.count;
+  if (state === undefined || (state === last.state && cause === last.cause && areCountsSame)) return undefined;
 
   const isBlockChanged = (state === 'blocked') !== (last.state === 'blocked');
   const maxGap_s = last.state === 'followed' && cause === undefined ? 86_400 : 3_600;
@@ -54,7 +58,8 @@ export function decideJobsNote(
   const mayLackJobs = last.mayLackJobs || hasShrunk || (last.state !== 'followed' && age_s > retention_s);
   const wasResultPosted = notes.findLast(({ isNews }) => isNews)?.state === 'followed';
   const isNewResult = state === 'followed' && (total > 0 || mayLackJobs) && !wasResultPosted;
-  const isNews = isBlockChanged || isNewResult || (state === 'blocked' && cause !== last.cause);
+  const isFirstDeath = dead !== undefined && notes.every((note) => note.dead === undefined);
+  const isNews = isBlockChanged || isNewResult || isFirstDeath || (state === 'blocked' && cause !== last.cause);
 
   const way = `from the queue ${names[from]} in ${app[from]} to ${app[to]}`;
   const time = formatUtc(new Date(now_ms).toISOString());
@@ -71,9 +76,15 @@ export function decideJobsNote(
     waiting,
     cause,
     mayLackJobs,
+    ...(dead && { dead }),
     isNews,
-    words,
+    words: dead === undefined ? words : `${words} ${formatDeadLetters(dead)} ${formatRedriveAdvice(dead)}`,
   };
+}
+
+function findNewDeadLetters({ arn, count }: NonNullable<JobsNote['dead']>, move: JobRoute['move']): JobsNote['dead'] {
+  const newCount = count - (move.request.choices[0]?.facts.deadLetters?.[arn] ?? 0);
+  return newCount > 0 ? { arn, count: newCount } : undefined;
 }
 
 type LastNote = Partial<Omit<JobsNote, 'state'>> & {

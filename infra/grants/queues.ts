@@ -9,7 +9,10 @@ export const allowCountJobs = (deployment: DeploymentTarget): readonly Grant[] =
     sid: 'CountJobs',
     actions: ['sqs:GetQueueUrl', 'sqs:GetQueueAttributes'],
     isReadOnly: true,
-    resources: listQueueArns(scopeToModes(deployment, 'move')),
+    resources: collectFromSides(scopeToModes(deployment, 'move'), SIDES, (app, side) =>
+      app.queues?.length ? [buildArn('sqs', app[side], '*')] : [],
+    ),
+    wildcardReason: 'muster.yaml does not name the dead-letter queues',
   });
 
 /** The rights to move messages between the listed queues. No other role of Muster can read a message. */

@@ -30,6 +30,7 @@ export interface QueueState {
   readonly total: number;
   readonly retention_s: number;
   readonly policy: string;
+  readonly deadLetterArn: string | undefined;
 }
 
 /** The failure of each job of a batch that SQS did not accept. */
@@ -75,6 +76,15 @@ function toJob(
     fifoGroup: isFifo ? MessageGroupId : undefined,
     sent_ms: Number(SentTimestamp),
   };
+}
+
+/** Returns how many jobs lie in a queue's dead-letter queue. Undefined if it has none, or that cannot be read. */
+export async function countDeadLetters(
+  { deadLetterArn: arn }: QueueState,
+  openQueue: (name: string) => QueueClient,
+): Promise<{ readonly arn: string; readonly count: number } | undefined> {
+  const result = arn === undefined ? undefined : await openQueue(arn.split(':')[5] ?? '').observe();
+  return arn !== undefined && result?.ok ? { arn, count: result.value.total } : undefined;
 }
 
 /** Returns a function that opens a region's queues by name. They share one SDK client, because each costs CPU time. */
@@ -145,6 +155,7 @@ export function createQueueClients(region: string, options: ClientOptions): (nam
           total,
           retention_s: Number(Attributes.MessageRetentionPeriod),
           policy: Attributes.Policy ?? '',
+          deadLetterArn: /arn:[^"]+/.exec(Attributes.RedrivePolicy ?? '')?.[0],
         });
       },
 

@@ -3,7 +3,7 @@ import { mayMove } from '../../core/base/mode.ts';
 import type { Side } from '../../core/base/side.ts';
 import { isRescue } from '../../core/plan/one-writer.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
-import { createQueueClients } from '../aws/queues.ts';
+import { countDeadLetters, createQueueClients } from '../aws/queues.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { INTERACTIVE_LIMITS } from './limits.ts';
@@ -24,7 +24,11 @@ export async function withWaitingJobs(
     const openQueue = createQueueClients(app[from], getBestEffortOptions(app, INTERACTIVE_LIMITS.home_ms));
     const results = await Promise.all(queues.map((names) => openQueue(names[from]).observe()));
     const total = results.reduce((sum, result) => sum + (result.ok ? result.value.total : Number.NaN), 0);
-    return Number.isNaN(total) ? undefined : { region: app[from], count: total };
+    if (Number.isNaN(total)) return undefined;
+
+    const dead = await Promise.all(results.map((one) => (one.ok ? countDeadLetters(one.value, openQueue) : undefined)));
+    const deadLetters = Object.fromEntries(dead.flatMap((one) => (one?.count ? [[one.arn, one.count]] : [])));
+    return { region: app[from], count: total, deadLetters };
   };
   const budget = startWaitBudget(INTERACTIVE_LIMITS.home_ms);
   const pendingCount = Promise.resolve(side).then(count, () => undefined);
