@@ -241,6 +241,8 @@ export interface EventData {
     readonly wasHomeLost?: true;
     /** A change of the step was undone outside Muster. */
     readonly isSetBack?: true;
+    /** Until this time, the pause is expected to end by itself, and pages no one. */
+    readonly quietUntil?: string;
     /** Commands that people should run before Retry. The thread shows them for copying. */
     readonly commands?: readonly string[];
     /** The region whose loss caused the pause. The pause ends when it answers again. */

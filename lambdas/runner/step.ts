@@ -96,6 +96,7 @@ export type PauseOptions = Pick<
   | 'endsWith'
   | 'lostRegion'
   | 'noSkipReason'
+  | 'quietUntil'
   | 'refusedCall'
   | 'waitsFor'
   | 'wasHomeLost'

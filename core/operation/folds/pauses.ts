@@ -47,6 +47,7 @@ export interface Pause
     | 'commands'
     | 'endsWith'
     | 'isSetBack'
+    | 'quietUntil'
     | 'refusedCall'
     | 'waitsFor'
     | 'wasHomeLost'

@@ -1,5 +1,6 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { formatCount } from '../../../core/base/units.ts';
+import { getFrozenConnectionTime_s } from '../../../core/plan/downtime.ts';
 import type { Decision, StepContext } from '../../runner/step.ts';
 
 /** How long to wait for a new connection metric. CloudWatch publishes one a minute, a minute or two late. */
@@ -16,7 +17,7 @@ type OtherClients =
 export function judgeOtherClients(
   { oldWriterConnections }: DatabaseObserved,
   fencedAt: string,
-  { now_ms, operation: { plan }, state }: Pick<StepContext, 'now_ms' | 'operation' | 'state'>,
+  { app, now_ms, operation: { plan }, state }: Pick<StepContext, 'app' | 'now_ms' | 'operation' | 'state'>,
 ): OtherClients {
   if (oldWriterConnections === undefined) return { lastWriteAt: fencedAt };
   const points = (oldWriterConnections.known ? oldWriterConnections.value : [])
@@ -30,6 +31,13 @@ export function judgeOtherClients(
   const since_ms = Math.max(Date.parse(fencedAt), Date.parse(state?.resumedAt ?? fencedAt));
   const options = { canSkip: true, isGate: true } as const;
   if (newest !== undefined && newest.at_ms >= since_ms) {
+    // Muster pauses all the same, so that Skip is at hand for a proxy's pool, which never closes.
+    const frozen_s = getFrozenConnectionTime_s(app);
+    const quietUntil_ms = Date.parse(fencedAt) + (frozen_s + METRIC_WAIT_S) * 1000;
+    if (frozen_s > 0 && now_ms < quietUntil_ms) {
+      const why = `The old database in ${plan.from} has ${formatCount(newest.count, 'connection')}. Stopped functions keep theirs for some minutes, unless you end their idle sessions. Stop any other client, whose writes would be lost. If they only read, or are a proxy’s idle pool, choose Skip`;
+      return { do: 'pause', why, options: { ...options, quietUntil: new Date(quietUntil_ms).toISOString() } };
+    }
     const why = `Other clients may still write to the old database in ${plan.from} (${formatCount(newest.count, 'connection')}), and those writes would be lost: stop them, then Retry. If they only read, or are a proxy’s idle pool, choose Skip`;
     return { do: 'pause', why, options };
   }
