@@ -92,10 +92,7 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   function: FUNCTION_TRAFFIC_CHECKS,
   manual: MANUAL_TRAFFIC_CHECKS,
 };
-/**
- * Checks of container images and environment variables, shared by the kinds of service that have them
- * (core/compute/read-containers.ts).
- */
+/** Every kind hands its workloads to these checks (core/compute/read-containers.ts). */
 const CONTAINER_CHECKS = [
   homeReferencesCheck,
   containerImagesCheck,
@@ -108,10 +105,9 @@ const CONTAINER_CHECKS = [
 ];
 const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = {
   ecs: [...ECS_CHECKS.map(withWriterSide), fileSystemsCheck, otherServicesCheck, ...CONTAINER_CHECKS],
-  // For EC2, `homeReferencesCheck` only lists the parts of an instance that Muster cannot inspect.
-  ec2: [...EC2_CHECKS, homeReferencesCheck],
+  ec2: [...EC2_CHECKS, ...CONTAINER_CHECKS],
   eks: [...EKS_CHECKS, ...CONTAINER_CHECKS],
-  lambda: [...LAMBDA_CHECKS, homeReferencesCheck, queuesCheck, userPoolsCheck, cachesCheck, databaseProxiesCheck],
+  lambda: [...LAMBDA_CHECKS, ...CONTAINER_CHECKS],
   function: [...FUNCTION_CHECKS, ...CONTAINER_CHECKS],
 };
 const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {

@@ -50,17 +50,18 @@ export async function checkMappings(
   });
 }
 
-/** Returns how many asynchronous events each function of a service got. */
-async function countAsyncEvents(
+/** Returns a metric's daily values of the last two weeks, for each function. */
+export async function readDailyValues(
   { app, now, read }: CheckContext,
   service: ServiceOfKind<'lambda'>,
   side: Side,
-): Promise<readonly number[]> {
+  [MetricName, Stat]: readonly [string, string],
+): Promise<readonly (readonly number[])[]> {
   const { functions } = service[side];
   const MetricDataQueries = functions.map((Value, index) => {
     const Dimensions = [{ Name: 'FunctionName', Value }];
-    const Metric = { Namespace: 'AWS/Lambda', MetricName: 'AsyncEventsReceived', Dimensions };
-    return { Id: `f${index}`, MetricStat: { Metric, Period: DAY_S, Stat: 'Sum' } };
+    const Metric = { Namespace: 'AWS/Lambda', MetricName, Dimensions };
+    return { Id: `f${index}`, MetricStat: { Metric, Period: DAY_S, Stat } };
   });
   const StartTime = new Date(Date.parse(now) - EVENT_HISTORY_DAYS * DAY_S * 1000);
   const results = await read({
@@ -70,8 +71,11 @@ async function countAsyncEvents(
     schema: MetricsResponse,
   });
 
-  return functions.map((_, index) => sum(results.flatMap(({ Id, Values }) => (Id === `f${index}` ? Values : []))));
+  return functions.map((_, index) => results.flatMap(({ Id, Values }) => (Id === `f${index}` ? Values : [])));
 }
+
+const countAsyncEvents = async (context: CheckContext, service: ServiceOfKind<'lambda'>, side: Side) =>
+  (await readDailyValues(context, service, side, ['AsyncEventsReceived', 'Sum'])).map(sum);
 
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 

@@ -1,27 +1,10 @@
-import * as v from 'valibot';
 import { splitByEntrance } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
-import {
-  type CheckOutcome,
-  fail,
-  PASS,
-  type ReadAws,
-  type ReadinessCheck,
-  warn,
-  warnOfHome,
-} from '../../checks/check.ts';
+import { type CheckOutcome, fail, PASS, type ReadinessCheck, warn, warnOfHome } from '../../checks/check.ts';
+import { readLambdaLimits } from '../../compute/lambda/capacity.ts';
 import { listServicesOfKind } from '../../compute/rules.ts';
 import { hasDatabase } from '../../data/kinds.ts';
 import { listStackFunctions } from '../../flows/deployed.ts';
-
-const AccountLimitResponse = v.pipe(
-  v.object({
-    AccountLimit: v.object({ ConcurrentExecutions: v.number(), UnreservedConcurrentExecutions: v.number() }),
-  }),
-  v.transform(({ AccountLimit }) => AccountLimit),
-);
-const readLambdaLimits = (read: ReadAws, region: string) =>
-  read({ action: 'lambda:GetAccountSettings', region, input: {}, schema: AccountLimitResponse });
 
 /**
  * Counts Muster's functions that share the account's unreserved concurrency. The limit must allow one concurrent
