@@ -3,6 +3,7 @@ import type { ScheduledActionObserved, ServiceObserved } from '../../core/aws/to
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import type { Side } from '../../core/base/side.ts';
+import { getComputeRules } from '../../core/compute/kinds.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { getComputeClient } from './kinds.ts';
 
@@ -20,6 +21,8 @@ export interface CapacityClient {
    * still exists, and the scaling settings if they can be read. Does not query the load balancer.
    */
   observeRemaining(service: ServiceConfig): Promise<ServiceObserved>;
+  /** Observes a service that is to be started. Reads every function, because a sample hides one whose start has failed. */
+  observeToStart(service: ServiceConfig, scope: 'all' | 'count'): Promise<ServiceObserved>;
   /**
    * Sets min, max and desired. Also suspends or resumes the parts of scaling that `capacity` names. The order keeps
    * scaling from undoing the change. A repeated call has no effect.
@@ -39,6 +42,8 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
     observe: (service) => getClient(service).observe('all'),
     observeCount: (service, previous) => getClient(service).observe('count', previous),
     observeRemaining: (service) => getClient(service).observe('left'),
+    observeToStart: (service, scope) =>
+      getClient(service).observe(getComputeRules(service).isServerless ? 'left' : scope),
     set: (service, capacity) => getClient(service).set(capacity),
     setBounds: (service, bounds) => getClient(service).setBounds(bounds),
     listScheduledActions: (service) => getClient(service).listScheduledActions(),

@@ -42,7 +42,7 @@ export async function retryScaleOut(
   const client = createCapacityClient(region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS));
   const record = (note: Note): Promise<void> => recordNoteOnce(deps.ledger, move.id, 'scale-out', note);
   const observations = await Promise.all(
-    services.map(async (service) => ({ service, result: await tryCall(client.observeCount(service)) })),
+    services.map(async (service) => ({ service, result: await tryCall(client.observeToStart(service, 'count')) })),
   );
   for (const { service, result } of observations) {
     if (!result.ok) continue;
