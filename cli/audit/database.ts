@@ -1,3 +1,4 @@
+import { toNameStem } from '../../core/base/name-stem.ts';
 import type { FailedRead } from '../discover/account/reader.ts';
 import type { ApplicationDraft } from '../discover/application-draft.ts';
 import {
@@ -10,7 +11,7 @@ import {
 import type { Inventory } from '../discover/inventory.ts';
 import { memoize } from '../discover/lookup.ts';
 import { type Database, listCopies, listDatabases, listNamedDatabases } from '../discover/named-databases.ts';
-import { listWordRuns, toNameStem } from '../discover/names.ts';
+import { listWordRuns } from '../discover/names.ts';
 import { listEcsServices } from '../discover/services.ts';
 import { listVariables } from '../discover/variables.ts';
 import { formatNameList } from '../discover/write/yaml.ts';

@@ -1,11 +1,11 @@
 import { isWildcardName } from '../../core/aws/alias.ts';
+import { toNameStem } from '../../core/base/name-stem.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { RegionPair } from '../usage.ts';
 import { listTargetGroupArnsBehind, suggestAllBalancers } from './balancers.ts';
 import { listNamesLeadingTo } from './chains.ts';
 import { type DiscoveredApp, type TrafficDraft, toDnsTargetResult } from './discovered-app.ts';
 import type { EdgeService, Inventory } from './inventory.ts';
-import { toNameStem } from './names.ts';
 import { toKnownResult, toNotSeenResult } from './search-result.ts';
 import { collapseWhitespace, formatNameList, renderSearchResult, toYamlScalar } from './write/yaml.ts';
 

@@ -1,4 +1,5 @@
 import { findDataEndpointKind } from '../../core/aws/data-endpoints.ts';
+import { toNameStem } from '../../core/base/name-stem.ts';
 import { type DatabaseDraft, findDatabasesNamedAfter, listUsableDatabases } from './database.ts';
 import type { EcsService, Inventory } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
@@ -9,7 +10,7 @@ import {
   listNamedDatabases,
   listResolvedAddresses,
 } from './named-databases.ts';
-import { listWordRuns, toNameStem } from './names.ts';
+import { listWordRuns } from './names.ts';
 import { listVariables, toDatabaseAddress } from './variables.ts';
 
 /** A database that may be an application's own. */

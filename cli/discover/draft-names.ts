@@ -1,7 +1,8 @@
+import { toNameStem } from '../../core/base/name-stem.ts';
 import { discoverApps } from './discover-apps.ts';
 import type { DiscoveredApp } from './discovered-app.ts';
 import type { Inventory } from './inventory.ts';
-import { claimUniqueName, toConfigKey, toNameStem } from './names.ts';
+import { claimUniqueName, toConfigKey } from './names.ts';
 
 interface NamedApp {
   readonly app: DiscoveredApp;

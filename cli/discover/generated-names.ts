@@ -1,5 +1,5 @@
 /** Splits the names that deployment tools generate, and compares them across regions. */
-import { toNameStem } from './names.ts';
+import { toNameStem } from '../../core/base/name-stem.ts';
 import { replacePlaces } from './region-places.ts';
 
 /** A name without its generated ending. A handwritten name is all `base`. */

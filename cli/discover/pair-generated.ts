@@ -1,7 +1,7 @@
+import { toNameStem } from '../../core/base/name-stem.ts';
 import { compareNames, type Likeness, type NamingContext, parseName, removeEnding } from './generated-names.ts';
 import type { RegionInventory } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
-import { toNameStem } from './names.ts';
 
 export const GENERATED_NAME_GUESS = "its name differs from home's only in its ending or its stack";
 

@@ -3,7 +3,7 @@
 import { areFedAlike } from '../../core/aws/queues.ts';
 import { MAX_QUEUES } from '../../core/base/config/workers.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import type { QueueAddress } from '../../core/data/queues.ts';
+import { pairQueues, type QueueAddress } from '../../core/data/queues.ts';
 import type { ApplicationDraft, QueuePair, WorkerDraft } from './application-draft.ts';
 import type { Inventory } from './inventory.ts';
 import { classifyWorker } from './likely-workers.ts';
@@ -23,20 +23,16 @@ interface QueueUse extends Readonly<Record<Side, QueueAddress>> {
 export const findDeadLetterQueue = (redrivePolicy: string): readonly string[] =>
   /:sqs:[\w-]+:\d+:([\w.-]+)/.exec(redrivePolicy)?.slice(1) ?? [];
 
-/** Pairs the queues that one variable of a service names in each region: by name, or else by their order. */
+/** Pairs the queues that one variable of a service names in each region. */
 function pairByVariable(service: ServiceDraft, inventory: Inventory): readonly Record<Side, QueueAddress>[] {
   const listQueues = (side: Side, variable: string): readonly QueueAddress[] =>
     listVariables(listEcsServices([service], side))
       .flatMap(({ name, queues = [] }) => (name === variable ? queues : []))
       .filter(({ region }) => region === inventory[side].region);
 
-  return listVariables(listEcsServices([service], 'home')).flatMap(({ name: variable }) => {
-    const [own, twins] = [listQueues('home', variable), listQueues('standby', variable)];
-    return own.flatMap((home, index) => {
-      const standby = twins.find(({ name }) => name === home.name) ?? (own.length === twins.length && twins[index]);
-      return standby ? [{ home, standby }] : [];
-    });
-  });
+  return listVariables(listEcsServices([service], 'home'))
+    .flatMap(({ name }) => pairQueues(listQueues('home', name), listQueues('standby', name)))
+    .map(({ queue, twin }) => ({ home: queue, standby: twin }));
 }
 
 /** Returns whether both queues get each job. */

@@ -3,14 +3,14 @@ import { getOtherSide, SIDES, type Side } from '../../base/side.ts';
 import { type CheckContext, ignoreAbsent, ReadError } from '../../checks/check.ts';
 import { isOutOfReach } from '../../checks/reach.ts';
 import { readServiceContainers } from '../../compute/read-containers.ts';
-import { listQueueNames, type QueueAddress } from '../../data/queues.ts';
+import { listQueueNames, pairQueues, type QueueAddress } from '../../data/queues.ts';
 import { listMappings } from '../../data/streams.ts';
 import { dropUnresolvedNames } from '../containers/env-references.ts';
 import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
 import { readMapping } from './streams.ts';
 
 /** If only one side names a queue, Muster assumes the same name on `guessedSide`. */
-export type FoundPair = QueuePair & { readonly guessedSide?: Side };
+export type FoundPair = QueuePair & { readonly guessedSide?: Side; readonly isGuess?: boolean };
 
 interface Reference extends QueueAddress {
   /** The mapping, or the service and its variable. It is the same on both sides. */
@@ -66,10 +66,12 @@ function listPairsOfSide(context: CheckContext, references: References, side: Si
     const isOfSource = (one: Reference): boolean => one.source === source;
     if (!references[otherSide].some(isOfSource)) return [{ home: name, standby: name, guessedSide: otherSide }];
 
-    const twins = otherQueues.filter(isOfSource);
-    const twin = twins.find((one) => one.name === name) ?? twins[ownQueues.filter(isOfSource).indexOf(queue)];
-    if (twin === undefined) return [];
-    return [side === 'home' ? { home: name, standby: twin.name } : { home: twin.name, standby: name }];
+    const matches = pairQueues(ownQueues.filter(isOfSource), otherQueues.filter(isOfSource));
+    const match = matches.find((one) => one.queue.name === name);
+    if (match === undefined) return [];
+
+    const [home, standby] = side === 'home' ? [name, match.twin.name] : [match.twin.name, name];
+    return [{ home, standby, isGuess: match.isGuess }];
   });
 }
 

@@ -31,8 +31,12 @@ const listFleetQueues = ({ app, fleet }: CheckContext): readonly QueuePair[] =>
     .filter((one) => one.account?.id === app.account?.id && SIDES.every((side) => one[side] === app[side]))
     .flatMap(({ queues = [] }) => queues);
 
-const isListed = (pair: FoundPair, listed: readonly QueuePair[]): boolean =>
-  SIDES.every((side) => side === pair.guessedSide || listed.some((one) => one[side] === pair[side]));
+/** If Muster has only guessed a pair, the team's entries may pair its queues otherwise. */
+function isListed(pair: FoundPair, listed: readonly QueuePair[]): boolean {
+  const sides = SIDES.filter((side) => side !== pair.guessedSide);
+  if (pair.isGuess) return sides.every((side) => listed.some((one) => one[side] === pair[side]));
+  return listed.some((one) => sides.every((side) => one[side] === pair[side]));
+}
 
 /** `position` is the number of lines that people paste before this one. */
 function warnOfPair(
