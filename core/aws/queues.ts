@@ -1,7 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { isDenialCode } from '../base/observed.ts';
 import { createWildcardMatcher } from '../base/wildcards.ts';
-import { listStoresOfKind } from '../data/stores.ts';
 
 /** SQS takes 1 MiB in one call (API reference, SendMessageBatch). */
 const MAX_BATCH_BYTES = 1_000_000;
@@ -39,7 +38,8 @@ export function findSharedSender(
   sourcePolicy: string,
   targetPolicy: string,
 ): JobObstacle | undefined {
-  const bucket = listStoresOfKind(app, 's3-bucket').find(({ home, standby }) =>
+  const buckets = (app.data ?? []).filter((store) => 'standby' in store);
+  const bucket = buckets.find(({ home, standby }) =>
     [sourcePolicy, targetPolicy].every((policy) => [home, standby].some((name) => policy.includes(`:s3:::${name}"`))),
   );
   if (bucket !== undefined) {

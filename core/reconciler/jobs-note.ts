@@ -35,6 +35,7 @@ export function decideJobsNote(
   now_ms: number,
 ): JobsNote | undefined {
   const { move, from, to } = route;
+  if (move === undefined) return undefined;
   const { obstacle, retention_s = Number.POSITIVE_INFINITY, sent, waiting } = observed;
   const notes = listJobsNotes(move).filter(({ queue }) => queue === names.home);
   // A move that knew nothing of this queue gets a note only if it has jobs, because a note changes its report's hash.
@@ -82,7 +83,10 @@ export function decideJobsNote(
   };
 }
 
-function findNewDeadLetters({ arn, count }: NonNullable<JobsNote['dead']>, move: JobRoute['move']): JobsNote['dead'] {
+function findNewDeadLetters(
+  { arn, count }: NonNullable<JobsNote['dead']>,
+  move: NonNullable<JobRoute['move']>,
+): JobsNote['dead'] {
   const newCount = count - (move.request.choices[0]?.facts.deadLetters?.[arn] ?? 0);
   return newCount > 0 ? { arn, count: newCount } : undefined;
 }

@@ -320,7 +320,7 @@ function toJobsField(
   now: string,
 ): Pick<ApplicationStatus, 'jobs'> {
   const route = findJobRoute(newestFirst, app, Date.parse(now));
-  const jobs = route && findMoveJobs(route.move, app);
+  const jobs = route?.move && findMoveJobs(route.move, app);
   return jobs === undefined ? {} : { jobs: formatJobs(jobs) };
 }
 

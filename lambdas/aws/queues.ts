@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import {
   type BatchResultErrorEntry,
   ChangeMessageVisibilityBatchCommand,
@@ -17,6 +18,7 @@ import { tryCall } from '../base/errors.ts';
 
 /** A received message. `copy` holds users' data, which nothing may log, store or show. */
 export interface Job {
+  readonly id: string;
   readonly copy: Omit<SendMessageBatchRequestEntry, 'Id'>;
   readonly receiptHandle: string | undefined;
   readonly bytes: number;
@@ -70,6 +72,7 @@ function toJob(
     ...(isFifo ? { MessageDeduplicationId: MessageId } : { DelaySeconds: 0 }),
   };
   return {
+    id: MessageId ?? randomUUID(),
     copy,
     receiptHandle: ReceiptHandle,
     bytes: Buffer.byteLength(Body) + Buffer.byteLength(JSON.stringify(MessageAttributes ?? {})),

@@ -41,7 +41,9 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
   const stoppedWorkers = listFindingSubjects(findings, 'worker-off');
   const unlistedQueues = listUnlistedQueues(findings);
   const unsafeMove = findings.find((finding) => isFindingOfKind(finding, 'unsafe-move'));
+  const filledQueues = listFindingSubjects(findings, 'standby-jobs');
   return {
+    ...(filledQueues.length > 0 && { filledQueues }),
     ...(unsafeMove && { unsafeMove: { what: unsafeMove.what, fix: unsafeMove.fix } }),
     ...(unlistedQueues.length > 0 && { unlistedQueues }),
     ...(uncopiedDatabase && { uncopiedDatabase }),

@@ -121,6 +121,9 @@ export async function recordPlacement(
       const passedUrl = hasPassed ? healthUrl : previous?.passedUrl;
       const successes = addSuccesses(previous?.successes, app, placement);
       recorded = { ...recorded, ...(passedUrl && { passedUrl }), ...(successes && { successes }) };
+      const { dns } = placement;
+      const standbyUsedAt = dns.known && dns.value.includes(app.standby) ? placement.at : previous?.standbyUsedAt;
+      if (standbyUsedAt !== undefined) recorded = { ...recorded, standbyUsedAt };
       if (isFirstMiss(previous, placement, app.standby)) recorded = { ...recorded, isFirstStandbyMiss: true };
     }
     if (isArmed) recorded = { ...recorded, ...updateRoutingHistory(previous, placement) };

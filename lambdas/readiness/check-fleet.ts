@@ -6,7 +6,7 @@ import { areRightsDue } from '../../core/checks/own-rights.ts';
 import type { NewEvent } from '../../core/events/events.ts';
 import { type Readiness, withoutSettledFindings } from '../../core/events/readiness.ts';
 import { listWaveMates } from '../../core/operation/groups/partners.ts';
-import { findIntentHolder } from '../../core/operation/intent.ts';
+import { findIntentHolder, isMoveUnderWay } from '../../core/operation/intent.ts';
 import { getRunningRegion } from '../../core/operation/location.ts';
 import { hasRaisedCounts } from '../../core/operation/rotation.ts';
 import { findReadinessChanges, markChangesNotified, selectPostedChanges } from '../../core/readiness/changes.ts';
@@ -30,6 +30,7 @@ import type { Dependencies } from '../ledger/dependencies.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { tryIdleWrite } from '../plan/idle-write.ts';
+import { readJobRoute } from '../reconciler/job-route.ts';
 import { requireChannelAccess } from '../slack/channel-access.ts';
 import { connectSlack } from '../slack/connect.ts';
 import { AccountReaders, READINESS_RETRY } from './accounts.ts';
@@ -98,6 +99,8 @@ export async function checkFleetReadiness(
       // verdict names that one cause, where the checks for an application at home would list each of them.
       const isIntendedInStandby = (chosenRegion ?? getRunningRegion(app, operations)) === app.standby;
 
+      const jobRoute = await readJobRoute(ledger, { name: appName, app, operations }, startedAt_ms);
+
       const { applications: fleet, deployment } = config;
       const previousState = getLatestReadiness(history);
       const result = await runReadinessChecks({
@@ -110,6 +113,7 @@ export async function checkFleetReadiness(
         // Omit the field if the intended region is unknown. The checks then behave as in `muster doctor`.
         ...((mayMove(app) || chosenRegion !== undefined || isIntendedInStandby) && { isIntendedInStandby }),
         isScaleInPending: intentHolder?.plan.from === app.standby && intentHolder.home.scaledIn === undefined,
+        isStandbyAtRest: !isIntendedInStandby && jobRoute === undefined && !operations.some(isMoveUnderWay),
         readMusterAccount: (await accountReaders.getReader({})).read,
         paging: { topicArn: getPagingTopicArn(config) },
         lastMove: findLastMove(intentHolder, isIntendedInStandby, startedAt_ms),

@@ -23,8 +23,9 @@ export interface HeldBatch {
   readonly until_ms: number;
 }
 
-/** The jobs whose copy was accepted. If their deletion fails, only that is repeated. */
-const copiedJobs = new WeakSet<Job>();
+/** The jobs whose copy was accepted, until they are deleted. Only the deletion is repeated, also after another receive. */
+const copiedIds = new Set<string>();
+const isCopied = ({ id }: Job): boolean => copiedIds.has(id);
 
 interface Carry {
   readonly source: QueueClient;
@@ -89,11 +90,11 @@ async function carryBatch(
   const realJobs = jobs.filter(({ sent_ms }) => !isOfDrill(sent_ms));
   result.drillJobCount += jobs.length - realJobs.length;
 
-  let unsent = realJobs.filter((job) => !copiedJobs.has(job));
+  let unsent = realJobs.filter((job) => !isCopied(job));
   while (unsent.length > 0 && Date.now() < runStart_ms + SEND_UNTIL_S * 1000) {
     const batch = chooseBatch(unsent);
     const refusals = await target.send(batch);
-    for (const job of batch) if (!refusals.has(job)) copiedJobs.add(job);
+    for (const job of batch) if (!refusals.has(job)) copiedIds.add(job.id);
     result.sent += batch.length - refusals.size;
     failures.push(...refusals.values());
 
@@ -101,8 +102,9 @@ async function carryBatch(
     unsent = unsent.filter((job) => !batch.includes(job) && !stoppedGroups.includes(job.fifoGroup ?? ''));
   }
 
-  const undeleted = await source.delete(jobs.filter((job) => copiedJobs.has(job)));
-  const left = jobs.filter((job) => !copiedJobs.has(job) || undeleted.has(job));
+  const undeleted = await source.delete(jobs.filter(isCopied));
+  const left = jobs.filter((job) => !isCopied(job) || undeleted.has(job));
+  for (const job of jobs) if (!undeleted.has(job)) copiedIds.delete(job.id);
   const until_ms = Date.now() + HELD_FOR_S * 1000;
   // All or none, because the first job of a FIFO group must not come after the held ones.
   if (left.length > 0 && result.held.length < MAX_HELD_BATCHES && (await source.hide(left, HELD_FOR_S)).size === 0)

@@ -6,6 +6,7 @@ import { nameCertificatesCheck } from '../requests/name-certificates.ts';
 import { databaseNamesCheck } from './database-names.ts';
 import { otherFunctionsCheck } from './other-functions.ts';
 import { otherServicesCheck } from './other-services.ts';
+import { streamWorkersCheck } from './streams.ts';
 import { checkWriterAddress } from './writer-address.ts';
 
 /** The checks whose findings have a name for `readiness.accept`. */
@@ -15,6 +16,7 @@ const NAMING_CHECKS: readonly ReadinessCheck[] = [
   otherServicesCheck,
   otherFunctionsCheck,
   bucketNamesCheck,
+  streamWorkersCheck,
   { ...databaseNamesCheck, run: checkWriterAddress },
 ];
 

@@ -15,9 +15,13 @@ import {
 
 export type QueuePair = Readonly<Record<Side, string>>;
 
-const PoliciesSchema = v.object({ Policy: v.optional(v.string()), RedrivePolicy: v.optional(v.string()) });
+const PoliciesSchema = v.object({
+  Policy: v.optional(v.string()),
+  RedrivePolicy: v.optional(v.string()),
+  ApproximateNumberOfMessages: v.optional(v.string()),
+});
 
-/** Returns the policies of a queue in the application's account, or undefined if the queue does not exist. */
+/** Returns the policies and the length of a queue in the application's account, or undefined if the queue does not exist. */
 export async function readQueuePolicies(
   { app, read }: CheckContext,
   side: Side,
@@ -32,7 +36,7 @@ export async function readQueuePolicies(
   const { Attributes = {} } = await readAlone({
     action: 'sqs:GetQueueAttributes',
     region,
-    input: { QueueUrl: queue.QueueUrl, AttributeNames: ['Policy', 'RedrivePolicy'] },
+    input: { QueueUrl: queue.QueueUrl, AttributeNames: Object.keys(PoliciesSchema.entries) },
     schema: v.object({ Attributes: v.optional(PoliciesSchema) }),
   });
   return Attributes;

@@ -7,10 +7,17 @@ import { listQueueNames, pairQueues, type QueueAddress } from '../../data/queues
 import { listMappings } from '../../data/streams.ts';
 import { dropUnresolvedNames } from '../containers/env-references.ts';
 import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
-import { readMapping } from './streams.ts';
+import { readMapping } from './read-mapping.ts';
 
 /** If only one side names a queue, Muster assumes the same name on `guessedSide`. */
-export type FoundPair = QueuePair & { readonly guessedSide?: Side; readonly isGuess?: boolean };
+export type FoundPair = QueuePair & {
+  readonly guessedSide?: Side;
+  readonly isGuess?: boolean;
+  /** True if a mapping under `workers` reads it, so that its consumer moves. */
+  readonly isMapping?: boolean;
+  /** True if the policies prove that both queues get each job. */
+  readonly isFedAlike?: boolean;
+};
 
 interface Reference extends QueueAddress {
   /** The mapping, or the service and its variable. It is the same on both sides. */
@@ -21,8 +28,8 @@ interface Reference extends QueueAddress {
 type References = Readonly<Record<Side, readonly Reference[]>>;
 
 /**
- * Returns the wanted pairs of regional queues that the application's variables and mappings name, if their jobs should
- * follow a move. No queue is in two pairs. Rejects if a read fails.
+ * Returns the wanted pairs of regional queues that the application's variables and mappings name. No queue is in
+ * two pairs. Rejects if a read fails.
  */
 export async function findQueuePairs(
   context: CheckContext,
@@ -45,7 +52,8 @@ export async function findQueuePairs(
     const isMissing = SIDES.some((side, index) => side !== pair.guessedSide && policies[index] === undefined);
     const isDeadLetterQueue = SIDES.some((side) => redrivePolicies.includes(`:${pair[side]}"`));
     const policyTexts = policies.map((one) => one?.Policy);
-    return isWanted(pair) && !isMissing && !isDeadLetterQueue && !areFedAlike(context.app, policyTexts) ? [pair] : [];
+    if (!isWanted(pair) || isMissing || isDeadLetterQueue) return [];
+    return [{ ...pair, isFedAlike: areFedAlike(context.app, policyTexts) }];
   });
 }
 
@@ -71,7 +79,7 @@ function listPairsOfSide(context: CheckContext, references: References, side: Si
     if (match === undefined) return [];
 
     const [home, standby] = side === 'home' ? [name, match.twin.name] : [match.twin.name, name];
-    return [{ home, standby, isGuess: match.isGuess }];
+    return [{ home, standby, isGuess: match.isGuess, isMapping }];
   });
 }
 

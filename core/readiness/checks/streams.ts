@@ -1,29 +1,21 @@
-import * as v from 'valibot';
-import { areFedAlike } from '../../aws/queues.ts';
 import { mayMove } from '../../base/mode.ts';
-import { getOtherSide, SIDES, type Side } from '../../base/side.ts';
+import { getOtherSide, type Side } from '../../base/side.ts';
 import {
   type CheckContext,
   type CheckOutcome,
   checkEach,
   fail,
-  ignoreAbsent,
   PASS,
   type ReadinessCheck,
   skipIfUnread,
-  toIsolatedReader,
   warn,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { listQueueNames } from '../../data/queues.ts';
-import {
-  formatReplayWarning,
-  isGlobalTableStream,
-  listMappings,
-  listPossibleReplayers,
-  type MappingConfig,
-} from '../../data/streams.ts';
+import { formatReplayWarning, isGlobalTableStream, listMappings, listPossibleReplayers } from '../../data/streams.ts';
 import { readQueuePolicies } from './listed-queues.ts';
+import { type Mapping, readMapping } from './read-mapping.ts';
+import { checkRepeatedJobs } from './repeated-jobs.ts';
 
 /** DynamoDB keeps a stream's records this long, and so does Kinesis by default. */
 const STREAM_RETENTION_MS = 24 * 3_600_000;
@@ -31,36 +23,11 @@ const STREAM_RETENTION_MS = 24 * 3_600_000;
 const REPLAY_FIX =
   'take it out of workers, and let each region handle only its own writes. Or let it skip what either region has handled, and then deploy this line under readiness.leaveOut: - { check: stream-workers, why: it skips handled writes }';
 
-const MappingSchema = v.object({
-  State: v.string(),
-  /** A Kafka cluster outside MSK has no ARN. */
-  EventSourceArn: v.optional(v.string()),
-  SelfManagedEventSource: v.optional(v.unknown()),
-  Topics: v.optional(v.array(v.string())),
-  LastModified: v.optional(v.date()),
-});
-type Mapping = v.InferOutput<typeof MappingSchema>;
-
-/** Returns undefined if the mapping does not exist, which the check `workers` reports. */
-export const readMapping = (
-  { app, read }: CheckContext,
-  worker: MappingConfig,
-  side: Side,
-): Promise<Mapping | undefined> =>
-  ignoreAbsent(
-    toIsolatedReader(read)({
-      action: 'lambda:GetEventSourceMapping',
-      region: app[side],
-      input: { UUID: worker[side].uuid },
-      schema: MappingSchema,
-    }),
-  );
-
 export const streamWorkersCheck: ReadinessCheck = {
   id: 'stream-workers',
   title: 'Workers that get the work of both regions',
   why: 'A global table’s stream keeps both regions’ writes for 24 hours, and a queue its copy of each job for days. So a move repeats the other region’s work.',
-  run: (context) => checkEach([checkTableStreams, checkTwinQueues], (check) => check(context)),
+  run: (context) => checkEach([checkTableStreams, checkRepeatedJobs], (check) => check(context)),
 };
 
 async function checkTableStreams(context: CheckContext): Promise<readonly CheckOutcome[]> {
@@ -83,20 +50,6 @@ export async function readSourcePolicy(context: CheckContext, side: Side, arn = 
   const [queue] = listQueueNames('', arn);
   return queue && (await readQueuePolicies(context, side, queue.name))?.Policy;
 }
-
-/** If both queues get each job, the idle one collects what the other region has done. */
-const checkTwinQueues = (context: CheckContext): Promise<readonly CheckOutcome[]> =>
-  checkEach(listMappings(context.app), (worker) => {
-    const readPolicy = async (side: Side): Promise<string | undefined> =>
-      readSourcePolicy(context, side, (await readMapping(context, worker, side))?.EventSourceArn);
-    const id = formatFindingId({ kind: 'unsafe-move', subject: `twin-queues ${worker.name}` });
-    const what = `both queues of ${worker.name} get each job, so a move would run days of finished jobs again`;
-    const fix = `let each job enter only one queue. Or let ${worker.name} skip what either region has handled, and add stream-workers to readiness.leaveOut`;
-    const pending = Promise.all(SIDES.map(readPolicy)).then((policies) =>
-      areFedAlike(context.app, policies) ? [fail(id, what, fix)] : [],
-    );
-    return skipIfUnread(pending, `the queues of ${worker.name}`, [id]);
-  });
 
 /** Names each regional stream whose consumer the last move has switched off. The warning lasts for a day. */
 export function checkStoppedStreams(context: CheckContext): Promise<readonly CheckOutcome[]> {

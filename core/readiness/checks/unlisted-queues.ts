@@ -16,7 +16,7 @@ export async function checkUnlistedQueues(context: CheckContext): Promise<readon
 
   const listed = listFleetQueues(context);
   const pending = findQueuePairs(context, (pair) => !isListed(pair, listed)).then((pairs) =>
-    pairs.flatMap((pair, index) => warnOfPair(context, pair, index, listed)),
+    pairs.filter(({ isFedAlike }) => !isFedAlike).flatMap((pair, index) => warnOfPair(context, pair, index, listed)),
   );
   const outcomes = await skipIfUnread(pending, 'queues that muster.yaml lacks', [UNLISTED_PREFIX, WRONG_TWIN_PREFIX]);
 
