@@ -1,17 +1,13 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { findFenceHolder } from '../../core/operation/intent.ts';
-import { config } from '../base/config.ts';
 import { createLimiter } from '../base/limiter.ts';
 import type { ApplicationHistory } from '../ledger/recent-operations.ts';
 
-/** Lambda's quota lets a run read and stop so many functions in the time after `BEGIN_UNTIL_MS`. */
-const FUNCTIONS_AT_ONCE = 64;
 const BEGIN_UNTIL_MS = 40_000;
 
 const countFunctions = ({ services }: ApplicationConfig): number =>
   services.reduce((sum, { home }) => sum + ('functions' in home ? home.functions.length : 0), 0);
-const largestCount = Math.max(1, ...Object.values(config.applications).map(countFunctions));
-const turns = createLimiter(Math.max(1, Math.floor(FUNCTIONS_AT_ONCE / largestCount)));
+const turns = createLimiter(2);
 const lastTurnAt_ms = new Map<string, number>();
 
 export const compareByLastTurn = (a: ApplicationHistory, b: ApplicationHistory): number =>
