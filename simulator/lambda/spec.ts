@@ -17,6 +17,8 @@ export interface FunctionOptions {
   readonly reservedConcurrency?: number | undefined;
   /** The provisioned concurrency by alias or version. It only limits the reserved concurrency. */
   readonly provisioned?: Readonly<Record<string, number>>;
+  /** The aliases that split their calls between two versions, as during a canary. */
+  readonly weightedAliases?: readonly string[];
   readonly tags?: Readonly<Record<string, string>>;
   /** The on-failure destination for discarded events: the name of a function in the same region, or a callback. */
   readonly onFailure?: string | ((record: FailureRecord) => void);

@@ -75,6 +75,52 @@ describe('the Lambda API', () => {
   });
 });
 
+describe('the limits of concurrency', () => {
+  const reserve = (world: World, FunctionName: string, ReservedConcurrentExecutions: number) =>
+    api(world, 'PutFunctionConcurrency', { FunctionName, ReservedConcurrentExecutions });
+  const provision = (world: World, FunctionName: string, Qualifier: string, ProvisionedConcurrentExecutions: number) =>
+    api(world, 'PutProvisionedConcurrencyConfig', { FunctionName, Qualifier, ProvisionedConcurrentExecutions });
+
+  it('a reservation must cover the provisioned concurrency of all aliases and versions', async () => {
+    const world = createWorld();
+    world.define('f', handler('return 1'), { provisioned: { live: 3, 7: 2 } });
+
+    await expect(reserve(world, 'f', 0)).rejects.toThrow('provisioned concurrency [5]');
+    await expect(reserve(world, 'f', 4)).rejects.toThrow('provisioned concurrency [5]');
+    await reserve(world, 'f', 5);
+    await expect(provision(world, 'f', 'live', 4)).rejects.toThrow('greater than the reserved');
+  });
+
+  it('reservations and provisioned concurrency leave 100 of the account unreserved', async () => {
+    const world = createWorld();
+    world.define('a', handler('return 1'), { reservedConcurrency: 600, provisioned: { live: 50 } });
+    world.define('b', handler('return 1'), { provisioned: { live: 100 } });
+    world.define('c', handler('return 1'));
+
+    await expect(reserve(world, 'c', 201)).rejects.toThrow('below its minimum value of [100]');
+    await reserve(world, 'c', 200);
+    await expect(provision(world, 'b', 'live', 101)).rejects.toThrow('below its minimum value of [100]');
+    await provision(world, 'a', 'live', 600);
+  });
+
+  it('an account with a small limit can reserve nothing, but can stop a function', async () => {
+    const world = createWorld();
+    world.define('f', handler('return 1'));
+    world.lambda.limitConcurrency(REGION, 10);
+
+    await expect(reserve(world, 'f', 1)).rejects.toThrow('below its minimum value of [10]');
+    expect(await reserve(world, 'f', 0)).toEqual({ ReservedConcurrentExecutions: 0 });
+  });
+
+  it('neither $LATEST nor an alias with weights can be provisioned', async () => {
+    const world = createWorld();
+    world.define('f', handler('return 1'), { weightedAliases: ['live'] });
+
+    await expect(provision(world, 'f', '$LATEST', 1)).rejects.toThrow('unpublished');
+    await expect(provision(world, 'f', 'live', 1)).rejects.toThrow('weights');
+  });
+});
+
 describe('a function URL', () => {
   const post = (world: World, type: string, body: string, path = '/slack?x=1&x=2') => {
     const url = new URL(`https://${world.lambda.urlHost(REGION, 'f')}${path}`);
