@@ -146,6 +146,7 @@ export class Story extends Stage {
   readUsers(app = this.app): string[] {
     return listUserRegions(this.world, app).map((region) => {
       const write = app.application.write(region);
+      if (write.served && app.application.isPartlyStopped(region)) return `${region} partly-stopped`;
       return `${region} ${write.served ? `ok>${write.writer}` : write.reason}`;
     });
   }
