@@ -30,8 +30,12 @@ export type FenceLiftCause =
 /** The result of an AWS call. The failure `silent` is a timeout, and the other kinds are error responses. */
 export type CallResult<T> = Result<
   T,
-  { readonly kind: 'silent' | 'throttled' | 'failing' | 'refused'; readonly text: string }
+  { readonly kind: 'silent' | 'throttled' | 'failing' | 'refused'; readonly code?: string; readonly text: string }
 >;
+
+/** Returns whether a rule, a schedule or a mapping does not exist, as after a deployment that has replaced it. */
+export const isWorkerMissing = (result: CallResult<WorkerObserved>): boolean =>
+  !result.ok && result.failure.code === 'ResourceNotFoundException';
 
 /** The observed listeners, services and workers of the source region. */
 export interface FenceObservation {

@@ -2,8 +2,9 @@ import { isApprovedByMuster } from './armed.ts';
 import type { StepState } from './folds/steps.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
+import { findPlannedStop } from './planned-stop.ts';
 import { findStoppedCall } from './stopped-call.ts';
-import { findFirstUserStoppingAct, getUserState } from './users.ts';
+import { getUserState } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
 /**
@@ -80,13 +81,17 @@ export function getStall_s(
 ): number | undefined {
   // `set-switches` begins while the writer still moves. Any other step that waits for Route 53 holds up the operation.
   if (isTrafficWait && state?.step !== 'set-switches') return secondsSince(state?.startedAt, now_ms);
+
+  // Users wait from the first stop on, although the health endpoint may belong to a part that still runs.
+  const stop = findPlannedStop(move);
+  if (stop !== undefined && stop.step === state?.step)
+    return Math.min(secondsSince(stop.at, now_ms), secondsSince(state.advancedAt ?? stop.at, now_ms));
+
   // A switchover waits for `scale-out`, so count from that step's start instead of from the end of `promote-database`.
   const isBeforeWriter = state?.step === 'scale-out' && move.plan.database.method === 'switchover';
   const writerReadyAt = isBeforeWriter ? state.startedAt : move.steps.get('promote-database')?.endedAt;
   const areUsersWaiting =
     isTrafficWait ||
-    // The health endpoint may belong to a part that could not be stopped.
-    (state?.step === 'stop-writes' && findFirstUserStoppingAct(move) !== undefined) ||
     hasReachedGoal(move, 'promote-database') ||
     hasReachedGoal(move, 'switch-traffic') ||
     ['down', 'suspect'].includes(getUserState(move).state);

@@ -26,6 +26,7 @@ import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../o
 import { findMoveJobs } from '../operation/jobs.ts';
 import { type Location, locateApplication } from '../operation/location.ts';
 import { findApprovedRound, type Operation } from '../operation/operation.ts';
+import { withPlannedStop } from '../operation/planned-stop.ts';
 import { listControllers } from '../operation/reverted-changes.ts';
 import { areUsersPromoted } from '../operation/rotation.ts';
 import { planPromote } from '../plan/assessment/assess-plan.ts';
@@ -150,10 +151,8 @@ export function buildApplicationStatus(
   const findings = verdictRecords?.known ? verdictRecords.value.findings : NO_FINDINGS;
   const topology = toWatchedTopology(input, config, findings);
   const placement = toPlacement(topology, app);
-  const observedUsers = diagnoseUsers(
-    summarizeUsers(placement),
-    recentOperations.find(({ plan }) => isMove(plan)),
-  );
+  const newestMove = recentOperations.find(({ plan }) => isMove(plan));
+  const observedUsers = withPlannedStop(diagnoseUsers(summarizeUsers(placement), newestMove), newestMove);
   const users = buildUsersStatus(topology, placement, observedUsers, app);
 
   const dispute = findDispute(app, topology);

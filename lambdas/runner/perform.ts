@@ -169,6 +169,7 @@ async function handleFailedChange(
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
   }
   if (!isRefused) return undefined;
+  if (handling?.do === 'fail') return finishStep(deps, operation, id, 'failed', handling.why);
 
   const isFirstTry = !wasChangeTried(stepChange, context.state);
   const tryWithdrawCall = (): Promise<boolean> =>

@@ -188,6 +188,7 @@ export type RenewalResult = Result<PlanWithFacts, string>;
  */
 export type RefusalHandling = { readonly allowsAbortUntilRetry?: true } & (
   | { readonly do: 'retry'; readonly note: Note }
+  | { readonly do: 'fail'; readonly why: string }
   | (Extract<Decision<never>, { do: 'pause' | 'ask' }> & { readonly surelyHadNoEffect: boolean })
 );
 

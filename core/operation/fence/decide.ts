@@ -9,6 +9,7 @@ import {
   type CallResult,
   type FenceObservation,
   type FenceState,
+  isWorkerMissing,
   LISTENER_CLOSED,
   LISTENER_OPEN,
 } from '../../events/fence.ts';
@@ -212,8 +213,9 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
     : servicesState;
 }
 
+/** No wait would show a deleted worker stopped. `detail` and `atWork` still name it, because a successor may run. */
 const isWorkerDisabled = ({ result }: FenceObservation['workers'][number]): boolean =>
-  result.ok && result.value.state === 'disabled';
+  result.ok ? result.value.state === 'disabled' : isWorkerMissing(result);
 
 /** Returns whether every service and worker was seen stopped. A listener that Muster cannot close does not count. */
 export const isEverythingStopped = ({ services, workers }: FenceObservation): boolean =>
@@ -283,8 +285,11 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { a
   }
 }
 
-function formatNeighbours({ services }: FenceObservation): string {
-  const names = new Set(services.flatMap((result) => (result.ok ? (result.value.neighbours ?? []) : [])));
+function formatNeighbours({ services, workers }: FenceObservation): string {
+  const names = new Set([
+    ...services.flatMap((result) => (result.ok ? (result.value.neighbours ?? []) : [])),
+    ...workers.flatMap(({ worker, result }) => (isWorkerMissing(result) ? `whatever has replaced ${worker.name}` : [])),
+  ]);
   return names.size === 0 ? '' : `; NOT stopped, and may write: ${[...names].join(', ')}`;
 }
 

@@ -31,6 +31,7 @@ export function decideBothFences(observation: FenceObservation, scope: FenceScop
     fence: source.fence === 'fenced' ? targetFence : source.fence,
     detail: `${source.detail}; ${target.detail}`,
     atWork: source.atWork,
+    ...(source.unread !== undefined && { unread: source.unread }),
   };
 }
 

@@ -18,6 +18,7 @@ import { listActiveLocks } from '../../ledger/person-locks.ts';
 import { findIntendedRegion, findIntentHolder } from '../../operation/intent.ts';
 import { type Location, locateApplication } from '../../operation/location.ts';
 import type { Operation } from '../../operation/operation.ts';
+import { withPlannedStop } from '../../operation/planned-stop.ts';
 import type { MoveFacts } from '../../plan/assessment/next-move.ts';
 import { describeRepairs } from '../../plan/assessment/repairs.ts';
 import { type JudgedUsers, judgeUsers, type WatchFindings } from '../../plan/assessment/watch-findings.ts';
@@ -135,7 +136,8 @@ export function buildOverview(
   const mayRebuild = !isDataDisputed && (isAway || getHomeState(current, app.home) === 'answers');
 
   const findings = withMoveWarning(records.findings, operations);
-  const users = findNewestUsers(current, operations);
+  const newestUsers = findNewestUsers(current, operations);
+  const users = newestUsers && withPlannedStop(newestUsers, operations[0]);
 
   const readiness = buildReadinessStatus(records, operations);
   const armedHold = explainStandingHold(app, readiness.isOutdated ? [] : records.readiness.findings, {

@@ -7,13 +7,9 @@ import { areWorkersLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
 import type { Step, StepContext } from '../../runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
+import { handleFenceRefusal } from '../fence/refused-stop.ts';
 import { getFenceScope } from '../fence/scope.ts';
-import {
-  getBestEffortFenceLimit_s,
-  getFenceTimeLimit_s,
-  handleFenceRefusal,
-  needsWorkerStopConfirmed,
-} from '../fence/step.ts';
+import { getBestEffortFenceLimit_s, getFenceTimeLimit_s, needsWorkerStopConfirmed } from '../fence/step.ts';
 import type { StartingServices } from './observe.ts';
 import { scaleOut } from './step.ts';
 

@@ -124,7 +124,7 @@ describe('switch-workers', () => {
     expect(await switchWorkers.observe(buildObserveContext('switch-workers', 100, { app }).context)).toMatchObject([
       { standby: { known: true, value: { state: 'disabled' } }, home: { kind: 'failed', failure: { kind: 'silent' } } },
       {
-        standby: { known: false, why: expect.stringContaining('ResourceNotFoundException') },
+        standby: { known: true, value: { state: 'disabled', blocker: expect.stringContaining('does not exist') } },
         home: { kind: 'seen', value: { state: 'enabled' } },
       },
     ]);
