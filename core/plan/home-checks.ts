@@ -19,7 +19,7 @@ export async function runHomeChecks(context: CheckContext): Promise<readonly Hom
   const pending = [containerImagesCheck, ec2ImagesCheck, ...DATABASE_CHECKS[database.kind]].map(async (check) => {
     const { id } = check;
     if (id === null || readiness?.leaveOut?.some((entry) => entry.check === id)) return [];
-    return (await runCheck(check, { ...context, isIntendedInStandby: true })).flatMap(
+    return (await runCheck(check, { ...context, isIntendedInStandby: true, isForPlan: true })).flatMap(
       (outcome) => toFinding(id, outcome) ?? [],
     );
   });

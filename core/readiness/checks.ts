@@ -11,8 +11,10 @@ import { EKS_CHECKS } from '../compute/eks/checks.ts';
 import { FUNCTION_CHECKS } from '../compute/function/checks.ts';
 import { LAMBDA_CHECKS } from '../compute/lambda/checks.ts';
 import { AURORA_CHECKS } from '../data/aurora-global/checks.ts';
+import { doesSwitchoverNeedStop } from '../data/kinds.ts';
 import { REPLICA_CHECKS } from '../data/rds-replica/checks.ts';
 import { withWriterSide } from '../data/writer-side.ts';
+import { listGuardedTables } from '../plan/one-writer.ts';
 import { ACCELERATOR_CHECKS } from '../traffic/accelerator/checks.ts';
 import { ARC_CHECKS } from '../traffic/arc/checks.ts';
 import { checkerRegionsCheck } from '../traffic/checker-regions-check.ts';
@@ -92,8 +94,16 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   function: FUNCTION_TRAFFIC_CHECKS,
   manual: MANUAL_TRAFFIC_CHECKS,
 };
+/** A forced move stops every function too, but only in a region whose writes are already given up. */
+const withPlannedStop = (check: ReadinessCheck): ReadinessCheck => ({
+  ...check,
+  run: (context) => {
+    const isStoppedWhenPlanned = doesSwitchoverNeedStop(context.app) || listGuardedTables(context.app).length > 0;
+    return check.run({ ...context, isStoppedWhenPlanned });
+  },
+});
 /** Every kind hands its workloads to these checks (core/compute/read-containers.ts). */
-const CONTAINER_CHECKS = [
+const WORKLOAD_CHECKS = [
   homeReferencesCheck,
   containerImagesCheck,
   registriesCheck,
@@ -104,11 +114,11 @@ const CONTAINER_CHECKS = [
   databaseProxiesCheck,
 ];
 const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = {
-  ecs: [...ECS_CHECKS.map(withWriterSide), fileSystemsCheck, otherServicesCheck, ...CONTAINER_CHECKS],
-  ec2: [...EC2_CHECKS, ...CONTAINER_CHECKS],
-  eks: [...EKS_CHECKS, ...CONTAINER_CHECKS],
-  lambda: [...LAMBDA_CHECKS, ...CONTAINER_CHECKS],
-  function: [...FUNCTION_CHECKS, ...CONTAINER_CHECKS],
+  ecs: [...ECS_CHECKS.map(withWriterSide), fileSystemsCheck, otherServicesCheck, ...WORKLOAD_CHECKS],
+  ec2: [...EC2_CHECKS, ...WORKLOAD_CHECKS],
+  eks: [...EKS_CHECKS, ...WORKLOAD_CHECKS],
+  lambda: [...LAMBDA_CHECKS.map(withPlannedStop), ...WORKLOAD_CHECKS],
+  function: [...FUNCTION_CHECKS, ...WORKLOAD_CHECKS],
 };
 const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
   'aurora-global': AURORA_CHECKS,

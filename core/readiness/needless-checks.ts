@@ -39,7 +39,7 @@ export const NEEDLESS_CHECKS: {
     {
       checks: ['secrets', 'parameters', 'roles', 'file-systems', 'zones', 'address-ranges'],
       kinds: ['lambda'],
-      why: '`functions` lists a function’s role and network as not checked.',
+      why: '`functions` lists a function’s role and subnets as not checked.',
     },
     { checks: ['quotas', 'scaling'], kinds: ['lambda'], why: '`lambda-concurrency` and `functions` check its limits.' },
     { checks: ['hosts'], kinds: ['ec2'], why: 'An instance needs no host.' },

@@ -113,6 +113,7 @@ export async function checkFleetReadiness(
         // Omit the field if the intended region is unknown. The checks then behave as in `muster doctor`.
         ...((mayMove(app) || chosenRegion !== undefined || isIntendedInStandby) && { isIntendedInStandby }),
         isScaleInPending: intentHolder?.plan.from === app.standby && intentHolder.home.scaledIn === undefined,
+        isMoveUnderWay: operations.some(isMoveUnderWay),
         isStandbyAtRest: !isIntendedInStandby && jobRoute === undefined && !operations.some(isMoveUnderWay),
         readMusterAccount: (await accountReaders.getReader({})).read,
         paging: { topicArn: getPagingTopicArn(config) },

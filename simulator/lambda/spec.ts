@@ -1,3 +1,5 @@
+import type { FunctionConfiguration } from '@aws-sdk/client-lambda';
+
 /** The deployment options of a function. */
 export interface FunctionOptions {
   readonly name: string;
@@ -19,6 +21,8 @@ export interface FunctionOptions {
   readonly provisioned?: Readonly<Record<string, number>>;
   /** The aliases that split their calls between two versions, as during a canary. */
   readonly weightedAliases?: readonly string[];
+  /** Only shown in the function's configuration. No invocation notices them. */
+  readonly shown?: Pick<FunctionConfiguration, 'State' | 'LastUpdateStatus' | 'VpcConfig' | 'Layers' | 'LastModified'>;
   readonly tags?: Readonly<Record<string, string>>;
   /** The on-failure destination for discarded events: the name of a function in the same region, or a callback. */
   readonly onFailure?: string | ((record: FailureRecord) => void);

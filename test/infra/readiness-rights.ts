@@ -69,6 +69,8 @@ export const READINESS_RIGHTS: Readonly<Record<string, Rights>> = {
   's3:GetBucketVersioning': (input) => [ask('s3:GetBucketVersioning', `arn:aws:s3:::${text(input['Bucket'])}`)],
   'iam:GetRole': (input) => [ask('iam:GetRole', arn('iam', '', `role/${text(input['RoleName'])}`))],
   'lambda:GetAccountSettings': anywhere('lambda:GetAccountSettings'),
+  'lambda:ListFunctions': anywhere('lambda:ListFunctions'),
+  'sfn:ListStateMachines': anywhere('states:ListStateMachines'),
   'lambda:ListEventSourceMappings': anywhere('lambda:ListEventSourceMappings'),
   'lambda:ListProvisionedConcurrencyConfigs': (input, { region }) => [
     ask('lambda:ListProvisionedConcurrencyConfigs', arn('lambda', region, `function:${text(input['FunctionName'])}`)),

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
+import { listServicesOfKind } from '../../compute/rules.ts';
 import type { DatabasePlanOrNone } from '../../data/database-plan.ts';
 import { hasDatabase, needsStopConfirmed } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
@@ -11,7 +12,7 @@ export const lacksServices = (app: Pick<ApplicationConfig, 'services'> | undefin
 
 /** With Aurora, an application of functions needs no service. */
 export const mayRunOnLambda = (app: ApplicationConfig): boolean =>
-  app.services.some(({ kind }) => kind === 'lambda') || (lacksServices(app) && hasDatabase(app));
+  listServicesOfKind(app, 'lambda').length > 0 || (lacksServices(app) && hasDatabase(app));
 
 /**
  * Returns whether the application may keep running in the source region. Muster has no services to stop, and each

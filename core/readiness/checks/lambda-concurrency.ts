@@ -1,7 +1,7 @@
 import { splitByEntrance } from '../../base/config/entrances.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { type CheckOutcome, fail, PASS, type ReadinessCheck, warn, warnOfHome } from '../../checks/check.ts';
-import { readLambdaLimits } from '../../compute/lambda/capacity.ts';
+import { readLambdaLimits } from '../../compute/lambda/settings.ts';
 import { listServicesOfKind } from '../../compute/rules.ts';
 import { hasDatabase } from '../../data/kinds.ts';
 import { listStackFunctions } from '../../flows/deployed.ts';

@@ -53,7 +53,7 @@ export function findHomeBuckets(context: CheckContext, containers: readonly Cont
 export const bucketNamesCheck: ReadinessCheck = {
   id: 'bucket-names',
   place: { partKind: 'service', side: 'standby' },
-  title: 'Buckets that the standby’s tasks and pods name',
+  title: 'Buckets that the standby’s services name',
   why: 'A task that names only home’s bucket can neither read nor store files while home is lost, although the standby has a copy.',
   run: async (context) => {
     const { app } = context;

@@ -12,7 +12,7 @@ import { checkEnvironmentFiles } from './environment-files.ts';
 export const homeReferencesCheck: ReadinessCheck = {
   id: 'home-references',
   place: { side: 'standby' },
-  title: 'What the standby’s tasks and pods name in home',
+  title: 'What the standby’s services name in home',
   why: 'Home’s images, secrets and endpoints are lost with home. A standby that needs them cannot start or serve.',
   run: (context) =>
     checkEachService(context, 'standby', async (found, service) => {

@@ -2,8 +2,6 @@ import type { ServiceConfig } from '../../base/config/schema.ts';
 import {
   type CheckContext,
   type CheckOutcome,
-  checkAt,
-  checkEach,
   markNotChecked,
   PASS,
   type ReadinessCheck,
@@ -13,7 +11,7 @@ import { type Pair, readPair } from '../../checks/comparison.ts';
 import { markDeployment } from '../../checks/withheld-deployments.ts';
 import { hasOtherVersion } from '../../compute/container-images.ts';
 import { type Container, findCounterpart, type ServiceContainers } from '../../compute/containers.ts';
-import { listWorkloads, readServiceContainers } from '../../compute/read-containers.ts';
+import { checkEachWorkload, readServiceContainers } from '../../compute/read-containers.ts';
 import {
   compareIfReadable,
   compareSizes,
@@ -30,9 +28,7 @@ const MAX_NAMES_SHOWN = 5;
 export const serviceSettingsCheck: ReadinessCheck = {
   ...SERVICE_SETTINGS_CHECK,
   run: (context) =>
-    checkEach(listWorkloads(context.app), (service) =>
-      checkAt({ partName: service.name }, () => compareIfReadable(service.name, compareWithHome(context, service))),
-    ),
+    checkEachWorkload(context, (service) => compareIfReadable(service.name, compareWithHome(context, service))),
 };
 
 async function compareWithHome(context: CheckContext, service: ServiceConfig): Promise<readonly CheckOutcome[]> {
@@ -43,7 +39,7 @@ async function compareWithHome(context: CheckContext, service: ServiceConfig): P
 
   const sizes = { home: home.size ? [home.size] : [], standby: standby.size ? [standby.size] : [] };
   const outcomes = [
-    ...(standby.containers.length > 0 && service.kind !== 'ec2' ? [compareSizes(name, standby.label, sizes)] : []),
+    ...(standby.containers.length > 0 && standby.size !== null ? [compareSizes(name, standby.label, sizes)] : []),
     ...standby.containers.flatMap((container) => compareNames(context, name, container, pair)),
     ...[...standby.notChecked, ...home.notChecked].map(markNotChecked),
   ];
@@ -58,10 +54,8 @@ async function compareWithHome(context: CheckContext, service: ServiceConfig): P
 const isReleasing = (pair: Pair<ServiceContainers>, now: string): boolean =>
   Object.values(pair).some(({ registeredAt }) => registeredAt && Date.parse(now) - registeredAt.getTime() < RELEASE_MS);
 
-const listNames = ({ environment, secrets, attachments = [] }: Container): readonly string[] => [
-  ...[...environment, ...secrets].map(({ name }) => name),
-  ...attachments,
-];
+const listNames = ({ environment, secrets }: Container): readonly string[] =>
+  [...environment, ...secrets].map(({ name }) => name);
 
 /** Warns of variables and secrets that only home's container has. Their values differ by design, and are not read. */
 function compareNames(
@@ -89,6 +83,6 @@ function compareNames(
   const hiddenCount = missing.length - MAX_NAMES_SHOWN;
   const list = missing.slice(0, MAX_NAMES_SHOWN).join(', ') + (hiddenCount > 0 ? ` and ${hiddenCount} more` : '');
   const fix = `${standby.changeAction} with these variables. If only home needs one, give it a value that turns it off`;
-  const what = `${container.name} of ${standby.label} lacks ${container.attachments ? 'settings' : 'variables'} that home has: ${list}`;
+  const what = `${container.name} of ${standby.label} lacks variables that home has: ${list}`;
   return [markDeployment(context.app.standby, warn(idPrefix + list, what, fix))];
 }

@@ -16,7 +16,8 @@ beforeAll(async () => {
 });
 afterAll(() => cli.close());
 
-const NOT_CHECKED = 'skipped: not checked: the user data and variables of its instances; the subnets of batch';
+const NOT_CHECKED =
+  'skipped: not checked: the variables of its instances that user data does not spell out; the subnets of batch';
 
 const listTroubles = async (changed = app) =>
   (await runDoctor(changed)).flatMap(({ status, what }) => (status === 'ok' ? [] : `${status}: ${what}`));

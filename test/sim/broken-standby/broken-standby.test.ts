@@ -143,7 +143,7 @@ test.each<[string, AccountSetup['config']]>([
   const unseenDatabase = 'which database home uses, because no variable shows it';
   const unseenOfGroups = [
     expect.stringMatching(/^for the database kind rds-replica/),
-    'the user data and variables of its instances',
+    'the variables of its instances that user data does not spell out',
     expect.stringMatching(/^for the service kind ec2/),
     'the subnets of web',
     'the subnets of orders',
