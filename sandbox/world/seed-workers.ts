@@ -121,7 +121,7 @@ function seedMapping(uuid: string, at: WorkerSide, parts: WorkerParts): void {
     functionName,
     eventSourceArn,
     partitionKey: 'id',
-    enabled: at.side === 'home',
+    enabled: at.side === 'home' || parts.changes.areMappingsOnInBoth === true,
   });
 }
 

@@ -13,6 +13,8 @@ interface ReplicationLinks {
   readonly random: Random;
   /** Gets the metrics of replication rules. */
   readonly metrics?: MetricSink;
+  /** Called when a copy has arrived in its bucket. */
+  readonly onReplica?: (bucket: Bucket, key: string) => void;
 }
 
 /** Most objects are copied "in seconds" (User Guide, "Replication Time Control"). The spread is a guess. */
@@ -136,6 +138,7 @@ export class Replication {
           const replica = { ...version, ...(storageClass === undefined ? {} : { storageClass }) };
           this.#statuses.set(replica, 'REPLICA');
           arrive(destination, replica);
+          if (replica.body !== undefined) this.#links.onReplica?.(destination, replica.key);
         }
         onEnded(!isFailing);
       });

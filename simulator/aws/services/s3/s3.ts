@@ -4,6 +4,7 @@ import type { WatchableEnvironment } from '../../../environment.ts';
 import type { Random } from '../../../random.ts';
 import { AwsError, type Call, type Service } from '../../service.ts';
 import type { MetricSink } from '../cloudwatch/cloudwatch.ts';
+import type { SendToQueue } from '../sqs/delivery.ts';
 import { createBatch } from './batch.ts';
 import {
   add,
@@ -30,6 +31,7 @@ interface S3Links {
   readonly metrics?: MetricSink;
   /** Called when the object under a key changes. */
   readonly onChange?: (change: BucketChange) => void;
+  readonly sendToQueue?: SendToQueue;
 }
 
 interface S3 {
@@ -44,6 +46,8 @@ interface S3 {
   read(bucket: string, key: string): Uint8Array | undefined;
   /** Returns the keys of the objects that can be read now. */
   keys(bucket: string): readonly string[];
+  /** From now on the bucket reports each new object to this queue of its own region, also if it is a replica. */
+  notifyQueue(bucket: string, queueArn: string): void;
   /** From now on every copy out of the bucket fails, or with `false` works again. */
   failCopies(bucket: string, isFailing?: boolean): void;
 }
@@ -54,9 +58,19 @@ const malformed = (): AwsError => new AwsError('MalformedXML', 'The XML you prov
 export function createS3(links: S3Links): S3 {
   const { clock, random } = links;
   const buckets = new Map<string, Bucket>();
-  const replication = new Replication(links, buckets);
+  const notifiedQueues = new Map<string, string>();
+  const notify = ({ name, region }: Pick<Bucket, 'name' | 'region'>, key: string): void => {
+    const [arn, queueArn] = [`arn:aws:s3:::${name}`, notifiedQueues.get(name)];
+    if (queueArn === undefined) return;
+
+    const event = { eventSource: 'aws:s3', awsRegion: region, eventName: 'ObjectCreated:Put' };
+    const body = JSON.stringify({ Records: [{ ...event, s3: { bucket: { name, arn }, object: { key } } }] });
+    links.sendToQueue?.(queueArn, { arn, region }, body);
+  };
+  const replication = new Replication({ ...links, onReplica: notify }, buckets);
   const onChange = (change: BucketChange): void => {
     replication.written(change);
+    if (change.kind === 'put') notify({ name: change.bucket, region: change.region }, change.key);
     links.onChange?.(change);
   };
   const store: Store = { buckets, clock, random, onChange };
@@ -130,6 +144,11 @@ export function createS3(links: S3Links): S3 {
         const version = current(known(name), key);
         return version !== undefined && !isArchived(version);
       }),
+    notifyQueue: (name, queueArn) => {
+      if (queueArn.split(':')[3] !== known(name).region)
+        throw new Error(`${queueArn} is not in the region of ${name}.`);
+      notifiedQueues.set(name, queueArn);
+    },
     failCopies: (name, isFailing = true) => replication.failCopies(known(name).name, isFailing),
   };
 }

@@ -4,6 +4,8 @@ import type { Environment } from '../../../environment.ts';
 import type { Random } from '../../../random.ts';
 import { AwsError, type Call, type Operation, type Service } from '../../service.ts';
 
+import type { SendToQueue } from '../sqs/delivery.ts';
+
 type Output<T> = Omit<T, '$metadata'>;
 
 interface SnsLinks {
@@ -13,6 +15,7 @@ interface SnsLinks {
   readonly accountId: string;
   /** Hands a message to a subscribed Lambda function, in the shape that SNS invokes it with. */
   readonly deliver?: (functionArn: string, event: unknown) => void | Promise<void>;
+  readonly sendToQueue?: SendToQueue;
 }
 
 interface PublishedMessage {
@@ -61,7 +64,7 @@ const MAXIMUM_BYTES = 262_144;
 const CONFIRMED_AT_ONCE = ['lambda', 'sqs'];
 const PROTOCOLS = [...CONFIRMED_AT_ONCE, 'email', 'email-json', 'http', 'https', 'sms'];
 
-/** SNS: standard topics of a region; what is published can be inspected and reaches subscribed Lambda functions. */
+/** SNS: standard topics of a region; what is published can be inspected and reaches subscribed Lambda functions and queues. */
 export function createSns(links: SnsLinks): Sns {
   const topics = new Map<string, Topic>();
   const messages: PublishedMessage[] = [];
@@ -191,9 +194,10 @@ function publishOperation(topics: ReadonlyMap<string, Topic>, messages: Publishe
     messages.push(published);
     const delay_ms = links.environment.duration_ms('sns.delivery', 30, 1_000);
     for (const one of topic.subscriptions) {
-      if (one.protocol !== 'lambda' || !Number.isFinite(delay_ms)) continue;
+      if (!CONFIRMED_AT_ONCE.includes(one.protocol) || !Number.isFinite(delay_ms)) continue;
       links.clock.after(delay_ms, () => {
-        if (links.environment.regionServes(topic.region))
+        if (one.protocol === 'sqs') links.sendToQueue?.(one.endpoint, topic, queueBody(published));
+        else if (links.environment.regionServes(topic.region))
           void links.deliver?.(one.endpoint, lambdaEvent(published, one.arn));
       });
     }
@@ -235,6 +239,16 @@ function parsed(text: string): unknown {
     return undefined;
   }
 }
+
+/** As a queue gets it without raw message delivery, but unsigned. */
+const queueBody = ({ at_ms, id, message, texts, topicArn }: PublishedMessage): string =>
+  JSON.stringify({
+    Type: 'Notification',
+    MessageId: id,
+    TopicArn: topicArn,
+    Message: texts['sqs'] ?? message,
+    Timestamp: new Date(at_ms).toISOString(),
+  });
 
 /** As Lambda functions get it (Lambda Developer Guide, "Invoking Lambda functions with Amazon SNS notifications"). */
 function lambdaEvent(message: PublishedMessage, subscriptionArn: string): unknown {
