@@ -29,6 +29,9 @@ export interface JobObstacle {
   readonly mayPass: boolean;
 }
 
+/** A bucket's ARN has no region and no account, and policies often have wildcards in their places. */
+const listBuckets = (policy: string): readonly string[] => policy.match(/(?<=:s3:\*?:\*?:)[\w.-]+(?=")/g) ?? [];
+
 /**
  * Returns the obstacle if both queues get each job: their policies admit the same topic, or the two sides of a
  * replicated bucket, which reports a copy as a new object too.
@@ -38,10 +41,13 @@ export function findSharedSender(
   sourcePolicy: string,
   targetPolicy: string,
 ): JobObstacle | undefined {
-  const buckets = (app.data ?? []).filter((store) => 'standby' in store);
-  const bucket = buckets.find(({ home, standby }) =>
-    [sourcePolicy, targetPolicy].every((policy) => [home, standby].some((name) => policy.includes(`:s3:::${name}"`))),
-  );
+  // S3 notifies only a queue in its bucket's region, so each policy must admit another side.
+  const [sourceBuckets, targetBuckets] = [listBuckets(sourcePolicy), listBuckets(targetPolicy)];
+  const isFedBy = (source: string, target: string): boolean =>
+    sourceBuckets.includes(source) && targetBuckets.includes(target);
+  const bucket = (app.data ?? [])
+    .filter((store) => 'standby' in store)
+    .find(({ home, standby }) => isFedBy(home, standby) || isFedBy(standby, home));
   if (bucket !== undefined) {
     const cause = `the replicated bucket ${bucket.home} feeds both queues, and its jobs would run twice`;
     return { cause, fix: 'Remove the pair from queues in muster.yaml', mayPass: false };
@@ -56,8 +62,8 @@ export function findSharedSender(
   return { cause: `the topic ${topic} may feed both queues, and its jobs would run twice`, fix, mayPass: false };
 }
 
-/** An ARN with a wildcard does not prove that the other queue has the same jobs. */
-const WILDCARD_PATTERN = /arn:[^"]*\*[^"]*/g;
+/** A topic's ARN with a wildcard does not prove that the other queue has the same jobs. */
+const WILDCARD_PATTERN = /arn:(?=[^"]*\*)[^":]*:sns:[^"]*/g;
 
 /** Returns whether the policies of two queues prove that both get each job. */
 export function areFedAlike(app: Pick<ApplicationConfig, 'data'>, policies: readonly (string | undefined)[]): boolean {

@@ -50,9 +50,3 @@ export function withDeadLetterCounts(result: PlanResult, { waitingJobs }: Topolo
   if (!result.ok || Object.keys(deadLetters).length === 0) return result;
   return ok({ ...result.value, facts: { ...result.value.facts, deadLetters } });
 }
-
-/** Returns the finding about jobs that wait in a standby at rest. */
-export const describeWaitingJobs = (app: ApplicationConfig, pair: Readonly<Record<Side, string>>) => ({
-  what: `jobs wait in the queue ${pair.standby} in ${app.standby}, and a move would run them, also if home has run the same`,
-  fix: `turn off what sends them, and empty the queue. Look at them first, because users may have sent some. If they may run, add ${pair.home} to readiness.accept`,
-});

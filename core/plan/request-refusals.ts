@@ -8,7 +8,7 @@ import { areUsersServed, classifyUsers } from './placement/user-state.ts';
 import { isMove, isMoveFromHome, type PlanResult } from './plan.ts';
 
 /**
- * Refuses a move that can wait, if it could lose writes, repeat a stream's work or, as a live drill, strand jobs. Only a
+ * Refuses a move that can wait, if it could lose writes, repeat work or, as a live drill, strand jobs. Only a
  * request's first plan comes here, so an operation that is under way goes on. Pure.
  */
 export function withRequestRefusals(result: PlanResult, app: ApplicationConfig, topology: Topology): PlanResult {

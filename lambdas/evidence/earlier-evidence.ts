@@ -40,11 +40,11 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
   const [uncopiedDatabase] = listFindingSubjects(findings, 'home-database');
   const stoppedWorkers = listFindingSubjects(findings, 'worker-off');
   const unlistedQueues = listUnlistedQueues(findings);
-  const unsafeMove = findings.find((finding) => isFindingOfKind(finding, 'unsafe-move'));
+  const unsafeFindings = findings.filter((finding) => isFindingOfKind(finding, 'unsafe-move'));
   const filledQueues = listFindingSubjects(findings, 'standby-jobs');
   return {
     ...(filledQueues.length > 0 && { filledQueues }),
-    ...(unsafeMove && { unsafeMove: { what: unsafeMove.what, fix: unsafeMove.fix } }),
+    ...(unsafeFindings.length > 0 && { unsafeFindings }),
     ...(unlistedQueues.length > 0 && { unlistedQueues }),
     ...(uncopiedDatabase && { uncopiedDatabase }),
     ...(stoppedWorkers.length > 0 && { stoppedWorkers }),

@@ -1,29 +1,32 @@
 import { GetEventSourceMappingCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
+import { findAcceptName } from '../../core/checks/finding-ids.ts';
 import { formatReplayWarning, isGlobalTableStream, listPossibleReplayers } from '../../core/data/streams.ts';
 import type { EarlierEvidence } from '../../core/plan/assessment/assessment.ts';
-import { describeWaitingJobs } from '../../core/plan/job-notices.ts';
-import { createQueueClients } from '../aws/queues.ts';
+import { describeStandbyJobs, listIdleQueues } from '../../core/plan/standby-jobs.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { createClientConfig } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { INTERACTIVE_LIMITS } from './limits.ts';
+import { countStandbyJobs } from './standby-jobs.ts';
 
 /**
  * Brings readiness's findings about queues and streams up to date, because muster.yaml may have changed since its last
- * run. If Lambda does not show a mapping in time, the finding decides.
+ * run. If AWS does not show a mapping or a queue in time, the finding decides.
  */
 export async function withCurrentJobEvidence(
   app: ApplicationConfig,
+  kind: OperationKind,
   pendingEvidence: Promise<EarlierEvidence>,
 ): Promise<EarlierEvidence> {
   const workers = listPossibleReplayers(app);
-  const [{ replayingWorkers = [], unlistedQueues = [], filledQueues: _, ...evidence }, unsafeMove, mappings] =
-    await Promise.all([
-      pendingEvidence,
-      pendingEvidence.then(({ filledQueues = [] }) => findWaitingJobs(app, filledQueues)),
-      Promise.all(workers.map(({ standby }) => tryCall(readEventSourceArn(app, standby.uuid)))),
-    ]);
+  const [recorded, unsafeMove, mappings] = await Promise.all([
+    pendingEvidence,
+    pendingEvidence.then((evidence) => findUnsafeMove(app, kind, evidence)),
+    Promise.all(workers.map(({ standby }) => tryCall(readEventSourceArn(app, standby.uuid)))),
+  ]);
+  const { replayingWorkers = [], unlistedQueues = [], filledQueues: _, unsafeFindings: __, ...evidence } = recorded;
 
   const replayers = workers.flatMap(({ name }, index) => {
     const mapping = mappings[index];
@@ -44,16 +47,27 @@ export async function withCurrentJobEvidence(
   };
 }
 
-/** Counts again, because people may have emptied the queue since. It reads nothing unless readiness has a finding. */
-async function findWaitingJobs(
+async function findUnsafeMove(
   app: ApplicationConfig,
-  filledQueues: readonly string[],
+  kind: OperationKind,
+  { filledQueues = [], unsafeFindings = [] }: EarlierEvidence,
 ): Promise<EarlierEvidence['unsafeMove']> {
-  const openQueue = createQueueClients(app.standby, getBestEffortOptions(app, INTERACTIVE_LIMITS.home_ms));
-  const pairs = (app.queues ?? []).filter(({ home }) => filledQueues.includes(home));
-  const states = await Promise.all(pairs.map(({ standby }) => openQueue(standby).observe()));
-  const pair = pairs.find((_, index) => !states[index]?.ok || states[index].value.visible > 0);
-  return pair && describeWaitingJobs(app, pair);
+  const { accept = [], leaveOut = [] } = app.readiness ?? {};
+  const finding = unsafeFindings.find(
+    (one) =>
+      accept.every(({ name }) => name !== findAcceptName(one)) &&
+      leaveOut.every(({ check }) => !one.checks.includes(check)),
+  );
+  if (finding !== undefined)
+    return { what: finding.what, fix: `${finding.fix}. Muster sees a change in AWS at its next hourly check` };
+
+  // Before a failback, the standby's jobs are those of its users.
+  if (KIND_TRAITS[kind].movesTo !== 'standby') return undefined;
+
+  // People may have emptied the queue since.
+  const pairs = listIdleQueues(app).filter(({ home }) => filledQueues.includes(home));
+  const [jobs] = await countStandbyJobs(app, pairs);
+  return jobs && describeStandbyJobs(app.standby, jobs);
 }
 
 async function readEventSourceArn(app: ApplicationConfig, UUID: string): Promise<string | undefined> {

@@ -1,40 +1,46 @@
 import { areFedAlike } from '../../aws/queues.ts';
-import { getOtherSide, SIDES, type Side } from '../../base/side.ts';
+import { servesBoth } from '../../base/config/serves.ts';
+import { getOtherSide, getSide, SIDES, type Side } from '../../base/side.ts';
 import { type CheckContext, ignoreAbsent, ReadError } from '../../checks/check.ts';
 import { isOutOfReach } from '../../checks/reach.ts';
 import { readServiceContainers } from '../../compute/read-containers.ts';
 import { listQueueNames, pairQueues, type QueueAddress } from '../../data/queues.ts';
 import { listMappings } from '../../data/streams.ts';
+import { isServerless, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
 import { dropUnresolvedNames } from '../containers/env-references.ts';
 import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
 import { readMapping } from './read-mapping.ts';
 
-/** If only one side names a queue, Muster assumes the same name on `guessedSide`. */
-export type FoundPair = QueuePair & {
+export interface FoundPair extends QueuePair {
+  /** If only one side names a queue, Muster assumes the same name on this side. */
   readonly guessedSide?: Side;
-  readonly isGuess?: boolean;
-  /** True if a mapping under `workers` reads it, so that its consumer moves. */
-  readonly isMapping?: boolean;
-  /** True if the policies prove that both queues get each job. */
-  readonly isFedAlike?: boolean;
-};
+  /** True if a move starts or stops something that may consume it. */
+  readonly doesConsumerMove: boolean;
+}
 
 interface Reference extends QueueAddress {
   /** The mapping, or the service and its variable. It is the same on both sides. */
   readonly source: string;
   readonly isMapping: boolean;
+  readonly mayBeMovedConsumer: boolean;
 }
 
 type References = Readonly<Record<Side, readonly Reference[]>>;
 
+/** A queue may have its sender in one application, and its consumer in another, which then lists it. */
+export const listFleetQueues = ({ app, fleet }: CheckContext): readonly QueuePair[] =>
+  [app, ...Object.values(fleet)]
+    .filter((one) => one.account?.id === app.account?.id && SIDES.every((side) => one[side] === app[side]))
+    .flatMap(({ queues = [] }) => queues);
+
 /**
  * Returns the wanted pairs of regional queues that the application's variables and mappings name. No queue is in
- * two pairs. Rejects if a read fails.
+ * two pairs. `isFedAlike` means that the policies prove that both queues get each job. Rejects if a read fails.
  */
 export async function findQueuePairs(
   context: CheckContext,
   isWanted: (pair: FoundPair) => boolean,
-): Promise<readonly FoundPair[]> {
+): Promise<readonly (FoundPair & { readonly isFedAlike: boolean })[]> {
   const [home, standby] = await Promise.all([readReferences(context, 'home'), readReferences(context, 'standby')]);
   const pairs = SIDES.flatMap((side) => listPairsOfSide(context, { home, standby }, side))
     .toSorted((a, b) => Number('guessedSide' in a) - Number('guessedSide' in b))
@@ -65,21 +71,22 @@ function listPairsOfSide(context: CheckContext, references: References, side: Si
     );
   const otherSide = getOtherSide(side);
   const [ownQueues, otherQueues] = [listOwnQueues(side), listOwnQueues(otherSide)];
+  const listed = listFleetQueues(context);
+  const isListed = ({ name, region }: QueueAddress): boolean =>
+    listed.some((pair) => pair[getSide(context.app, region)] === name);
 
-  return ownQueues.flatMap((queue): readonly FoundPair[] => {
-    const { name, region, source, isMapping } = queue;
+  return ownQueues.flatMap(({ name, region, source, isMapping }): readonly FoundPair[] => {
     // The other side's tasks may take the jobs across regions. A mapping shows that they do not.
     if (!isMapping && references[otherSide].some((one) => one.region === region && one.name === name)) return [];
 
-    const isOfSource = (one: Reference): boolean => one.source === source;
-    if (!references[otherSide].some(isOfSource)) return [{ home: name, standby: name, guessedSide: otherSide }];
-
-    const matches = pairQueues(ownQueues.filter(isOfSource), otherQueues.filter(isOfSource));
-    const match = matches.find((one) => one.queue.name === name);
-    if (match === undefined) return [];
+    const doesConsumerMove = ownQueues.some((one) => one.name === name && one.mayBeMovedConsumer);
+    const hasSameSource = (one: Reference): boolean => one.source === source;
+    const matches = pairQueues(ownQueues.filter(hasSameSource), otherQueues.filter(hasSameSource), isListed);
+    const match = matches.find(({ queue }) => queue.name === name);
+    if (match === undefined) return [{ home: name, standby: name, guessedSide: otherSide, doesConsumerMove }];
 
     const [home, standby] = side === 'home' ? [name, match.twin.name] : [match.twin.name, name];
-    return [{ home, standby, isGuess: match.isGuess, isMapping }];
+    return [{ home, standby, doesConsumerMove }];
   });
 }
 
@@ -87,7 +94,8 @@ function listPairsOfSide(context: CheckContext, references: References, side: Si
 async function readReferences(context: CheckContext, side: Side): Promise<readonly Reference[]> {
   const ofMappings = listMappings(context.app).map(async (worker) => {
     const { EventSourceArn = '' } = (await readMapping(context, worker, side)) ?? {};
-    return listQueueNames('', EventSourceArn).map((queue) => ({ ...queue, source: worker.name, isMapping: true }));
+    const use = { source: worker.name, isMapping: true, mayBeMovedConsumer: true };
+    return listQueueNames('', EventSourceArn).map((queue) => ({ ...queue, ...use }));
   });
 
   const ofVariables = context.app.services.map(async (service) => {
@@ -95,6 +103,9 @@ async function readReferences(context: CheckContext, side: Side): Promise<readon
     const { containers = [], unreadOutcome } =
       (await ignoreAbsent(readServiceContainers(context, service, side))) ?? {};
     if (unreadOutcome !== undefined) throw new ReadError('silent', service.name, 'its containers are unread', '');
+
+    // Tasks may poll any queue that they name. A function gets its jobs from a mapping.
+    const mayBeMovedConsumer = isWorkerService(service) || (!isServerless(service) && !servesBoth(context.app));
     return containers
       .flatMap(({ environment }) => environment)
       .flatMap(({ name, value }) =>
@@ -102,6 +113,7 @@ async function readReferences(context: CheckContext, side: Side): Promise<readon
           ...queue,
           source: `${service.name}/${name}`,
           isMapping: false,
+          mayBeMovedConsumer,
         })),
       );
   });

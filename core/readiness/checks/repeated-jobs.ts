@@ -7,13 +7,13 @@ import {
   checkEach,
   fail,
   findAccepted,
-  PASS,
   skip,
   skipIfUnread,
   warn,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
-import { describeWaitingJobs, keepsOwnJobs } from '../../plan/job-notices.ts';
+import { keepsOwnJobs } from '../../plan/job-notices.ts';
+import { describeStandbyJobs } from '../../plan/standby-jobs.ts';
 import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
 import { findQueuePairs } from './queue-pairs.ts';
 
@@ -24,47 +24,66 @@ import { findQueuePairs } from './queue-pairs.ts';
 export async function checkRepeatedJobs(context: CheckContext): Promise<readonly CheckOutcome[]> {
   if (keepsOwnJobs(context.app, 'standby')) return [];
 
-  const { queues: listed = [] } = context.app;
-  const ofListed = checkEach(listed, (pair) =>
-    skipIfUnread(checkPair(context, pair, true), `the queue ${pair.home}`, Object.values(formatIds(pair.home))),
-  );
-  // Taking such a pair out of `queues` does not end its backlog.
-  const ofOthers = findQueuePairs(context, (pair) => !listed.some(({ home }) => home === pair.home)).then((pairs) =>
-    checkEach(
-      pairs.filter(({ isFedAlike }) => isFedAlike),
-      (pair) => checkPair(context, pair, pair.isMapping === true),
-    ),
-  );
-  const twinPrefix = formatIds('').twin;
-  return (await Promise.all([ofListed, skipIfUnread(ofOthers, 'queues that muster.yaml lacks', [twinPrefix])])).flat();
+  const outcomes = await Promise.all([
+    checkEach(context.app.queues ?? [], (pair) => checkListedPair(context, pair)),
+    skipIfUnread(checkUnlistedPairs(context), 'queues that muster.yaml lacks', [formatSenderId('')]),
+  ]);
+  return outcomes.flat();
 }
 
-const formatIds = (subject: string) => ({
-  twin: formatFindingId({ kind: 'unsafe-move', subject: `twin-queues ${subject}` }),
-  waiting: formatFindingId({ kind: 'standby-jobs', subject }),
-});
+const formatSenderId = (queue: string): string =>
+  formatFindingId({ kind: 'unsafe-move', subject: `twin-queues ${queue}` });
 
-async function checkPair(
-  context: CheckContext,
-  pair: QueuePair,
-  doesConsumerMove: boolean,
-): Promise<readonly CheckOutcome[]> {
+/** The standby's jobs have their own read, so that their finding can end while home is lost. */
+async function checkListedPair(context: CheckContext, pair: QueuePair): Promise<readonly CheckOutcome[]> {
+  const subject = `the queue ${pair.home}`;
+  const [senderId, jobsId] = [formatSenderId(pair.home), formatFindingId({ kind: 'standby-jobs', subject: pair.home })];
+  const [ofSenders, ofJobs] = await Promise.all([
+    skipIfUnread(checkSenders(context, pair), subject, [senderId]),
+    skipIfUnread(checkStandbyJobs(context, pair, jobsId), subject, [jobsId]),
+  ]);
+
+  // The shared sender explains the jobs, and emptying the queue would not help.
+  const hasSharedSender = ofSenders.some(({ verdict }) => verdict === 'fail');
+  return hasSharedSender ? [...ofSenders, skip(jobsId)] : [...ofSenders, ...ofJobs];
+}
+
+async function checkSenders(context: CheckContext, pair: QueuePair): Promise<readonly CheckOutcome[]> {
+  const queues = await Promise.all(SIDES.map((side) => readQueuePolicies(context, side, pair[side])));
+  const policies = queues.map((queue) => queue?.Policy);
+  if (areFedAlike(context.app, policies)) return [failSharedSender(context, pair)];
+  return [{ verdict: 'pass', endedId: formatSenderId(pair.home) }];
+}
+
+/** Taking a pair out of `queues` does not end its idle backlog. */
+async function checkUnlistedPairs(context: CheckContext): Promise<readonly CheckOutcome[]> {
+  const { queues: listed = [] } = context.app;
+  const pairs = await findQueuePairs(
+    context,
+    (pair) => pair.doesConsumerMove && listed.every(({ home }) => home !== pair.home),
+  );
+  return pairs.filter(({ isFedAlike }) => isFedAlike).map((pair) => failSharedSender(context, pair));
+}
+
+function failSharedSender({ app }: CheckContext, { home }: QueuePair): CheckOutcome {
+  const id = formatSenderId(home);
+  const what = `both regions’ queues get each job of ${home}, so a move runs days of finished jobs again`;
+  const fix = `let each job enter only one queue, and empty the idle queue before you correct its policy. Or keep a consumer on in each region, and take it and the queue out of muster.yaml. If jobs may run twice, add ${home} to readiness.accept`;
+  return findAccepted(app, home, id) ?? fail(id, what, fix);
+}
+
+async function checkStandbyJobs(context: CheckContext, pair: QueuePair, id: string): Promise<readonly CheckOutcome[]> {
   const { app, isIntendedInStandby, isStandbyAtRest } = context;
-  const ids = formatIds(pair.home);
-  const [home, standby] = await Promise.all(SIDES.map((side) => readQueuePolicies(context, side, pair[side])));
-  const hasJobs = Number(standby?.ApproximateNumberOfMessages) > 0;
+  const accepted = findAccepted(app, pair.home, id);
+  // A drill's jobs come and go, so the name stays in use while the queue is empty.
+  if (accepted !== undefined) return [accepted];
+  // Users send jobs to the standby now. A finding from before would refuse the next move for those.
+  if (isIntendedInStandby || servesBoth(app)) return [{ verdict: 'pass', forgottenIdPrefixes: [id] }];
 
-  if (areFedAlike(app, [home?.Policy, standby?.Policy]) && (doesConsumerMove || hasJobs)) {
-    const what = `both regions’ queues get each job of ${pair.home}, so a move runs days of finished jobs again`;
-    const fix = `let each job enter only one queue. Or leave its consumer on in both regions, and out of workers and queues. If they may run, add ${pair.home} to readiness.accept`;
-    return [findAccepted(app, pair.home, ids.twin) ?? fail(ids.twin, what, fix)];
-  }
+  const { ApproximateNumberOfMessages = '0' } = (await readQueuePolicies(context, 'standby', pair.standby)) ?? {};
+  if (Number(ApproximateNumberOfMessages) === 0) return [{ verdict: 'pass', endedId: id }];
+  if (!isStandbyAtRest) return [skip(id)];
 
-  if (!hasJobs) return [PASS];
-  if (isIntendedInStandby || servesBoth(app)) return [{ verdict: 'pass', forgottenIdPrefixes: [ids.waiting] }];
-  const accepted = findAccepted(app, pair.home, ids.waiting);
-  if (accepted !== undefined || !isStandbyAtRest) return [accepted ?? skip(ids.waiting)];
-
-  const { what, fix } = describeWaitingJobs(app, pair);
-  return [warn(ids.waiting, what, fix)];
+  const { what, fix } = describeStandbyJobs(app.standby, pair);
+  return [warn(id, what, fix)];
 }

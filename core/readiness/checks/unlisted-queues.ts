@@ -4,7 +4,7 @@ import { type CheckContext, type CheckOutcome, skipIfUnread, warn } from '../../
 import { formatFindingId, formatUnlistedQueueId } from '../../checks/finding-ids.ts';
 import { keepsOwnJobs } from '../../plan/job-notices.ts';
 import type { QueuePair } from './listed-queues.ts';
-import { type FoundPair, findQueuePairs } from './queue-pairs.ts';
+import { type FoundPair, findQueuePairs, listFleetQueues } from './queue-pairs.ts';
 
 const UNLISTED_PREFIX = formatFindingId({ kind: 'unlisted-queue', subject: '' });
 const WRONG_TWIN_PREFIX = 'wrong-twin ';
@@ -25,18 +25,8 @@ export async function checkUnlistedQueues(context: CheckContext): Promise<readon
   return outcomes.map((outcome) => (outcome.verdict === 'pass' ? { ...outcome, endedIdPrefixes } : outcome));
 }
 
-/** A queue may have its sender in one application, and its consumer in another, which then lists it. */
-const listFleetQueues = ({ app, fleet }: CheckContext): readonly QueuePair[] =>
-  [app, ...Object.values(fleet)]
-    .filter((one) => one.account?.id === app.account?.id && SIDES.every((side) => one[side] === app[side]))
-    .flatMap(({ queues = [] }) => queues);
-
-/** If Muster has only guessed a pair, the team's entries may pair its queues otherwise. */
-function isListed(pair: FoundPair, listed: readonly QueuePair[]): boolean {
-  const sides = SIDES.filter((side) => side !== pair.guessedSide);
-  if (pair.isGuess) return sides.every((side) => listed.some((one) => one[side] === pair[side]));
-  return listed.some((one) => sides.every((side) => one[side] === pair[side]));
-}
+const isListed = (pair: FoundPair, listed: readonly QueuePair[]): boolean =>
+  listed.some((entry) => SIDES.every((side) => side === pair.guessedSide || entry[side] === pair[side]));
 
 /** `position` is the number of lines that people paste before this one. */
 function warnOfPair(
@@ -46,7 +36,9 @@ function warnOfPair(
   listed: readonly QueuePair[],
 ): readonly CheckOutcome[] {
   const { app, lastMove } = context;
-  const entry = listed.find((one) => SIDES.some((side) => one[side] === pair[side]));
+  // Two crossed entries each have a name of both pairs, and each needs its own correction.
+  const knownSides = SIDES.filter((side) => side !== pair.guessedSide);
+  const [entry] = knownSides.flatMap((side) => listed.filter((one) => one[side] === pair[side]));
   if (entry !== undefined) {
     const what = `muster.yaml pairs the queue ${entry.home} with ${entry.standby}, but the application uses ${pair.home} and ${pair.standby}, so forwarded jobs may never run`;
     return [warn(`${WRONG_TWIN_PREFIX}${pair.home}`, what, `correct that entry of queues: ${formatLine(pair)}`)];

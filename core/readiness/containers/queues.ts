@@ -8,10 +8,11 @@ import {
   markNotChecked,
   PASS,
   type ReadinessCheck,
+  skipIfUnread,
   warnOfHome,
 } from '../../checks/check.ts';
 import { isOutOfReach } from '../../checks/reach.ts';
-import { formatQueueUrl, parseQueue, QUEUE_PATTERN } from '../../data/queues.ts';
+import { formatQueueUrl, pairQueues, parseQueue, QUEUE_PATTERN, type QueueAddress } from '../../data/queues.ts';
 import { checkEachEnvReference, type EnvReference } from './env-references.ts';
 
 /** A larger backlog at home gets a warning, because a lost home would keep it. */
@@ -32,10 +33,12 @@ export const queuesCheck: ReadinessCheck = {
     ...(await checkEachEnvReference(context, QUEUE_PATTERN, async (reference) => {
       // Requests need a queue's URL, so a missing queue of an ARN must not hold a failover.
       if (!isUrl(reference.match)) return [];
-      return [
-        ...(reference.isStandbyUnread ? [] : [await checkStandbyQueue(context, reference)]),
-        await checkHomeBacklog(context, reference),
-      ];
+      const ofStandby = reference.isStandbyUnread ? [] : [await checkStandbyQueue(context, reference)];
+
+      // An unknown result of this check would hold an automatic failover, which needs nothing of home's queue.
+      const { name } = parseQueue(reference.match);
+      const backlog = checkHomeBacklog(context, reference).then((outcome) => [outcome]);
+      return [...ofStandby, ...(await skipIfUnread(backlog, `the backlog of ${name}`, [`waiting ${name}`]))];
     })),
     ...forgetBacklogs(context),
   ],
@@ -59,15 +62,19 @@ async function checkStandbyQueue(
 ): Promise<CheckOutcome> {
   const { app, read } = context;
   const region = app.standby;
-  const standbyQueue = [...standbyValue.matchAll(QUEUE_PATTERN)].map(parseQueue).find((one) => one.region === region);
-  const { region: namedRegion, account: QueueOwnerAWSAccountId, name: QueueName } = standbyQueue ?? parseQueue(match);
+  const listQueues = (value: string, ofRegion: string): readonly QueueAddress[] =>
+    [...value.matchAll(QUEUE_PATTERN)].map(parseQueue).filter((one) => one.region === ofRegion);
+  const [queue, standbyQueues] = [parseQueue(match), listQueues(standbyValue, region)];
+  const pairs = pairQueues(listQueues(match.input ?? '', queue.region), standbyQueues);
+  const standbyQueue = pairs.find((pair) => pair.queue.name === queue.name)?.twin ?? standbyQueues[0] ?? queue;
+  const { region: namedRegion, account: QueueOwnerAWSAccountId, name: QueueName } = standbyQueue;
   if (isOutOfReach(context, QueueOwnerAWSAccountId, namedRegion)) return OUT_OF_REACH;
 
   const input = { QueueName, QueueOwnerAWSAccountId };
   const schema = v.object({ QueueUrl: v.string() });
-  const queue = await ignoreAbsent(read({ action: 'sqs:GetQueueUrl', region, input, schema }));
+  const found = await ignoreAbsent(read({ action: 'sqs:GetQueueUrl', region, input, schema }));
   const fix = `aws sqs create-queue --region ${region} --queue-name ${QueueName} --attributes ... # as at home: FIFO, visibility timeout, retention, encryption and a dead-letter queue`;
-  return queue === undefined
+  return found === undefined
     ? fail(`absent ${QueueName} ${variable}`, `there is no queue ${QueueName} in ${region} (${variable})`, fix)
     : PASS;
 }

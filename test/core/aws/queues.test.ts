@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chooseBatch, findSharedSender } from '../../../core/aws/queues.ts';
+import { areFedAlike, chooseBatch, findSharedSender } from '../../../core/aws/queues.ts';
 import { getShop } from '../fixture.ts';
 
 test('a batch has one job of each FIFO group, stays within 1 MiB, and is never empty', () => {
@@ -25,4 +25,17 @@ test.each([
   expect(findSharedSender(getShop(), toPolicy(one), toPolicy(other)) !== undefined).toBe(isShared);
   expect(findSharedSender(getShop(), toPolicy(other), toPolicy(one)) !== undefined).toBe(isShared);
   expect(findSharedSender(getShop(), toPolicy(one), '')).toBeUndefined();
+});
+
+test.each([
+  ['each side of a replicated bucket', ':::up-a', ':::up-b', true],
+  ['the same, with wildcards for the region and the account', ':*:*:up-a', ':*:*:up-b', true],
+  ['only home’s side, which cannot notify another region', ':::up-a', ':::up-a', false],
+  ['buckets whose names begin alike', ':::up-a-logs', ':::up-b-logs', false],
+  ['any bucket', ':::up-*', ':::up-*', false],
+])('the policies of queues that admit %s', (_, one, other, isShared) => {
+  const app = { data: [{ kind: 's3-bucket' as const, home: 'up-a', standby: 'up-b' }] };
+  const policies = [one, other].map((bucket) => JSON.stringify({ 'aws:SourceArn': `arn:aws:s3${bucket}` }));
+
+  expect([areFedAlike(app, policies), areFedAlike(app, policies.toReversed())]).toEqual([isShared, isShared]);
 });

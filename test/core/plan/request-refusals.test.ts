@@ -50,6 +50,8 @@ test.each<[string, boolean, Change]>([
   ['the plan of a move by hand', false, { app: { mode: 'observe' } }],
 ])('a consumer that may repeat its work refuses %s: %s', (_, isRefused, change) => {
   expect(findRefusal({ replayWarning: 'mailer repeats' }, change)).toBe(isRefused ? 'stream-repeats' : undefined);
+  const unsafeMove = { what: 'jobs wait', fix: 'empty the queue' };
+  expect(findRefusal({ unsafeMove }, change)).toBe(isRefused ? 'unsafe-move' : undefined);
   expect(findRefusal({}, change)).toBeUndefined();
 });
 

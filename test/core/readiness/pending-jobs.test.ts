@@ -1,84 +1,37 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { MAX_QUEUES } from '../../../core/base/config/workers.ts';
-import { type CheckContext, listNotChecked, ReadError } from '../../../core/checks/check.ts';
+import { type CheckContext, listNotChecked } from '../../../core/checks/check.ts';
 import { listUnlistedQueues } from '../../../core/checks/finding-ids.ts';
 import { EMPTY_READINESS, type Readiness } from '../../../core/events/readiness.ts';
 import { findReadinessChanges, markChangesNotified } from '../../../core/readiness/changes.ts';
-import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import { applyCheckResults } from '../../../core/readiness/ready.ts';
 import { parseConfigOrThrow } from '../../sim/small-file.ts';
 import { formatShape } from '../../sim/stories/shape.ts';
-import { HEALTHY_ANSWERS } from './healthy.ts';
-import { fakeAnswers, gone, NOW, ready } from './world.ts';
+import {
+  type Account,
+  ANY_TOPIC,
+  AWAY,
+  BACK,
+  HOME,
+  LISTED,
+  listFindings,
+  MAPPING,
+  naming,
+  ONE_TOPIC,
+  OWN_TOPICS,
+  PAIR,
+  reading,
+  runCheck,
+  STANDBY,
+  toArn,
+  toUrl,
+  WITH_MAPPING,
+  withApp,
+} from './queue-account.ts';
+import { NOW } from './world.ts';
 
-const [HOME, STANDBY] = ['us-east-1', 'us-west-2'];
-const AWAY = { isIntendedInStandby: true, lastMove: { id: 'promote-1', from: 'home' } } as const;
-const BACK = { isIntendedInStandby: false, lastMove: { id: 'failback-1', from: 'standby' } } as const;
-const MAPPING = { kind: 'event-source-mapping', name: 'mailer', home: { uuid: 'a' }, standby: { uuid: 'b' } } as const;
-const PAIR = { home: `jobs-${HOME}`, standby: `jobs-${STANDBY}` };
 const LINE = `- { home: ${PAIR.home}, standby: ${PAIR.standby} }`;
-
-const toUrl = (region: string, name = `jobs-${region}`) => `https://sqs.${region}.amazonaws.com/111122223333/${name}`;
-const toArn = (service: string, region: string, name: string) => `arn:aws:${service}:${region}:111122223333:${name}`;
-const withApp = (keys: Partial<ApplicationConfig>) => ({ app: { ...ready(), ...keys } });
-const LISTED = withApp({ queues: [PAIR] });
-const WITH_MAPPING = withApp({ workers: [MAPPING] });
-
-interface Account {
-  readonly variables?: (region: string) => Readonly<Record<string, string>>;
-  readonly mapping?: (region: string) => object;
-  readonly attributes?: (url: string) => object;
-  readonly missing?: string;
-  readonly failing?: { readonly region: string; readonly service?: string; readonly why?: 'denied' };
-}
-
-function runCheck(
-  context: Partial<CheckContext>,
-  account: Account = {},
-  id: 'queues' | 'pending-jobs' = 'pending-jobs',
-) {
-  const { variables = (region: string) => ({ JOBS: toUrl(region) }), attributes, mapping, failing } = account;
-  const answer = fakeAnswers({
-    ...HEALTHY_ANSWERS,
-    'ecs:DescribeTaskDefinition': ({ region }) => {
-      const environment = Object.entries(variables(region)).map(([name, value]) => ({ name, value }));
-      return { taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web:1', environment }] } };
-    },
-    'lambda:GetEventSourceMapping': ({ region }) => ({
-      State: 'Disabled',
-      LastModified: new Date(NOW),
-      ...mapping?.(region),
-    }),
-    'sqs:GetQueueUrl': ({ region, input }) => {
-      if (input['QueueName'] === account.missing) throw gone('queue');
-      return { QueueUrl: toUrl(region, String(input['QueueName'])) };
-    },
-    'sqs:GetQueueAttributes': ({ input }) => ({
-      Attributes: { ApproximateNumberOfMessages: '0', ...attributes?.(String(input['QueueUrl'])) },
-    }),
-  });
-  const read: CheckContext['read'] = (request) =>
-    request.region === failing?.region && request.action.startsWith(failing.service ?? '')
-      ? Promise.reject(new ReadError(failing.why ?? 'silent', `${request.action}@${request.region}`, 'no answer', ''))
-      : answer(request);
-  return getReadinessCheck(id).run({ appName: 'shop', app: ready(), fleet: {}, read, now: NOW, ...context });
-}
-
-const listFindings = async (...asked: Parameters<typeof runCheck>) =>
-  (await runCheck(...asked)).filter((one) => one.verdict !== 'pass');
-const naming = (format: (region: string) => string): Account => ({ variables: (region) => ({ JOBS: format(region) }) });
-const reading = (format: (region: string) => string): Account => ({
-  variables: () => ({}),
-  mapping: (region) => ({ EventSourceArn: format(region) }),
-});
-const fedBy = (findRegion: (url: string) => string): Account => ({
-  attributes: (url) => ({ Policy: JSON.stringify({ 'aws:SourceArn': toArn('sns', findRegion(url), 'orders') }) }),
-});
-const ONE_TOPIC = fedBy(() => HOME);
-const ANY_TOPIC = fedBy(() => '*');
-const OWN_TOPICS = fedBy((url) => (url.includes(HOME) ? HOME : STANDBY));
 
 /** Returns a function that runs both checks of queues, and returns the ids that the channel would get. */
 function followChannel(first: Readiness = EMPTY_READINESS) {
@@ -253,6 +206,72 @@ describe('a listed queue', () => {
   });
 });
 
+describe('a variable that lists several queues', () => {
+  const listing = (home: string, standby: string): Account =>
+    naming((region) => (region === HOME ? home : standby).replace(/[\w-]+/g, (name) => toUrl(region, name)));
+  const withPairs = (...pairs: readonly string[]) =>
+    withApp({ queues: pairs.map((pair) => pair.split('>')).map(([home = '', standby = '']) => ({ home, standby })) });
+  const BOTH = 'mail-use1,orders-use1';
+
+  test.each<[string, Account, readonly string[], readonly string[]]>([
+    [
+      'each is paired by its name, in any order',
+      listing(BOTH, 'orders-usw2,mail-usw2'),
+      [],
+      ['unlisted-queue mail-use1>mail-usw2', 'unlisted-queue orders-use1>orders-usw2'],
+    ],
+    [
+      'one without a counterpart gets a warning, and no other’s counterpart',
+      listing(BOTH, 'orders-usw2'),
+      ['orders-use1>orders-usw2'],
+      ['unlisted-queue mail-use1>mail-use1'],
+    ],
+    [
+      'so does one that only the standby has',
+      listing('orders-use1', 'mail-usw2,orders-usw2'),
+      ['orders-use1>orders-usw2'],
+      ['unlisted-queue mail-usw2>mail-usw2'],
+    ],
+    [
+      'a file that crosses two pairs gets a correction for each',
+      listing(BOTH, 'mail-usw2,orders-usw2'),
+      ['mail-use1>orders-usw2', 'orders-use1>mail-usw2'],
+      ['wrong-twin mail-use1>mail-usw2', 'wrong-twin orders-use1>orders-usw2'],
+    ],
+    ['the order does not contradict the file', listing('a,b', 'x,y'), ['a>y', 'b>x'], []],
+    ['the order pairs those that the file has left', listing('a,b', 'x,y'), ['a>y'], ['unlisted-queue b>x']],
+    [
+      'the last two of a list are only a guess too',
+      listing('a,orders-use1', 'x,orders-usw2'),
+      ['a>y', 'orders-use1>orders-usw2'],
+      ['unlisted-queue x>x'],
+    ],
+    ['a repeated queue counts once', listing('a,a', 'x'), [], ['unlisted-queue a>x']],
+  ])('%s', async (_, account, pairs, expected) => {
+    const findings = await listFindings(withPairs(...pairs), account);
+    const advised = findings.map(
+      ({ id, fix }) => `${id.split(' ')[0]} ${fix.replace(/.*home: (\S+), standby: (\S+) }$/, '$1>$2')}`,
+    );
+    expect(advised).toEqual(expected);
+  });
+
+  test('each crossed entry is named in its own finding', async () => {
+    const context = withPairs('mail-use1>orders-usw2', 'orders-use1>mail-usw2');
+    expect(await listFindings(context, listing(BOTH, 'mail-usw2,orders-usw2'))).toMatchObject([
+      { what: expect.stringContaining('pairs the queue mail-use1 with orders-usw2') },
+      { what: expect.stringContaining('pairs the queue orders-use1 with mail-usw2') },
+    ]);
+  });
+
+  test('each of the standby’s queues must exist', async () => {
+    const account = { ...listing(BOTH, 'orders-usw2,mail-usw2'), missing: 'mail-usw2' };
+    const findings = await listFindings({}, account, 'queues');
+    expect(new Set(findings.map(({ verdict, id }) => `${verdict} ${id}`))).toEqual(
+      new Set(['fail absent mail-usw2 JOBS']),
+    );
+  });
+});
+
 describe('home’s backlog', () => {
   const backlog = { attributes: () => ({ ApproximateNumberOfMessages: '5000' }) };
 
@@ -264,6 +283,12 @@ describe('home’s backlog', () => {
       what: expect.stringContaining(text),
       fix: expect.stringMatching(/^if users are in us-west-2, start no consumer in us-east-1/),
     });
+  });
+
+  test('is only listed as not checked if its read is denied, so that it holds no failover', async () => {
+    const outcomes = await runCheck(LISTED, { failing: { region: HOME, service: 'sqs', why: 'denied' } }, 'queues');
+    expect(outcomes.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+    expect(listNotChecked(outcomes)).toEqual([`the backlog of ${PAIR.home}, because a read failed`]);
   });
 
   test('is not called solved by a move', async () => {

@@ -1,0 +1,38 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
+import { mayMove } from '../base/mode.ts';
+import type { Side } from '../base/side.ts';
+import { formatCount } from '../base/units.ts';
+
+type QueuePair = Readonly<Record<Side, string>>;
+
+/** A pair of queues with jobs in the standby. `count` is absent if SQS did not answer. */
+export interface StandbyJobs extends QueuePair {
+  readonly count?: number;
+}
+
+/** Returns the pairs whose standby queue must be empty before a move that can wait. */
+export function listIdleQueues(app: ApplicationConfig): readonly QueuePair[] {
+  const { accept = [], leaveOut = [] } = app.readiness ?? {};
+  if (!mayMove(app) || servesBoth(app) || leaveOut.some(({ check }) => check === 'stream-workers')) return [];
+  return (app.queues ?? []).filter(({ home }) => accept.every(({ name }) => name !== home));
+}
+
+const formatPurge = (region: string, { standby }: QueuePair): string =>
+  `\`aws sqs purge-queue --region ${region} --queue-url $(aws sqs get-queue-url --region ${region} --queue-name ${standby} --output text)\``;
+
+/** Returns the finding about jobs that wait in a standby at rest. */
+export const describeStandbyJobs = (region: string, pair: QueuePair): { what: string; fix: string } => ({
+  what: `jobs wait in the queue ${pair.standby} in ${region}, and a move would run them, even if home has run the same ones`,
+  fix: `look at them, because users may have sent some. If they may run, add ${pair.home} to readiness.accept. If not, turn off what sends them, and delete them with ${formatPurge(region, pair)}`,
+});
+
+/** Returns what a drill's result says of the jobs that it has left. */
+export function formatDrillJobs(region: string, jobs: StandbyJobs): string {
+  const queue = `the queue ${jobs.standby} in ${region}`;
+  const state =
+    jobs.count === undefined
+      ? `The drill may have left jobs in ${queue}, which Muster could not read.`
+      : `The drill has left ${queue} with ${formatCount(jobs.count, 'job', 'jobs')}.`;
+  return `${state} Muster refuses a planned move while jobs wait there, because it would run them. If they may run, add ${jobs.home} to \`readiness.accept\`. If no user has sent any, delete them with ${formatPurge(region, jobs)}.`;
+}
