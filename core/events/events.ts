@@ -11,6 +11,7 @@ import type { Intent } from '../plan/intent.ts';
 import type { HomeChange } from '../plan/placement/home.ts';
 import type { UsersObserved } from '../plan/placement/users.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
+import type { StandbyJobs } from '../plan/standby-jobs.ts';
 import type { Terms } from '../plan/terms.ts';
 import type { TrafficWait } from '../plan/traffic-wait.ts';
 import type { FenceLiftCause, FenceState } from './fence.ts';
@@ -90,6 +91,8 @@ export interface EventData {
     readonly report?: Report;
     /** How a promote could be faster (core/steps/report/early-traffic-hint.ts). */
     readonly hint?: string;
+    /** The jobs that wait in the standby at the end of a drill. */
+    readonly leftJobs?: readonly StandbyJobs[];
   };
   'approval-asked': {
     readonly round: number;

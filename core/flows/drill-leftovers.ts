@@ -1,5 +1,6 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
 import type { Operation } from '../operation/operation.ts';
+import { formatDrillJobs } from '../plan/standby-jobs.ts';
 import { formatAct } from '../wording/acts.ts';
 import { formatFailedAdjustment } from '../wording/resources.ts';
 
@@ -11,3 +12,7 @@ export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation):
   );
   return rollback?.left.map(formatFailedAdjustment) ?? actTexts.map((actText) => `not taken back yet: ${actText}`);
 }
+
+/** Returns a paragraph for each queue in which a drill has left jobs. */
+export const listDrillJobs = ({ plan, ended }: Operation): readonly string[] =>
+  (ended?.leftJobs ?? []).map((jobs) => formatDrillJobs(plan.to, jobs));

@@ -68,6 +68,7 @@ export interface Operation extends CurrentPlan {
         readonly at: string;
         readonly report: Report | undefined;
         readonly hint?: string;
+        readonly leftJobs?: EventData['operation-ended']['leftJobs'];
         readonly replacedBy?: string;
       }
     | undefined;
@@ -182,6 +183,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
         at: event.at,
         report: event.data.report,
         ...(event.data.hint === undefined ? {} : { hint: event.data.hint }),
+        ...(event.data.leftJobs === undefined ? {} : { leftJobs: event.data.leftJobs }),
         ...(event.data.replacedBy === undefined ? {} : { replacedBy: event.data.replacedBy }),
       };
       return;

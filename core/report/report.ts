@@ -5,6 +5,7 @@ import { formatNamesById } from '../base/people.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import type { DriftState } from '../events/report.ts';
 import { listDrillChecks } from '../flows/drill-checks.ts';
+import { listDrillJobs } from '../flows/drill-leftovers.ts';
 import { getWording } from '../flows/registry.ts';
 import { NOT_MOVED, type ReportWording } from '../flows/wording.ts';
 import type { OperationHistory } from '../ledger/stored.ts';
@@ -81,6 +82,7 @@ export function buildReport(
         : { outcome: ended.outcome, why: ended.why, at: ended.at, ...wording.result(operation, ended) },
     ...(ended?.report?.data === undefined ? {} : { data: ended.report.data }),
     ...(jobs && { jobs: formatJobs(jobs) }),
+    ...(ended?.leftJobs && { jobs: listDrillJobs(operation).join(' ') }),
     checks: listReportChecks(operation),
     drift: listDriftRows(ended),
     ...(ended?.hint === undefined ? {} : { hint: ended.hint }),

@@ -43,6 +43,7 @@ export type Permission =
   | 'restart-behind-switches:to'
   | 'read-ahead:from'
   | 'read-images'
+  | 'count-jobs'
   | 'route-away'
   | 'route-home'
   | 'switch-traffic'

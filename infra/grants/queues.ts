@@ -1,4 +1,4 @@
-import { SIDES } from '../../core/base/side.ts';
+import { SIDES, type Side } from '../../core/base/side.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { buildAnyKeyArn } from './database-keys.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, scopeToModes } from './grant.ts';
@@ -13,6 +13,15 @@ export const allowCountJobs = (deployment: DeploymentTarget): readonly Grant[] =
       app.queues?.length ? [buildArn('sqs', app[side], '*')] : [],
     ),
     wildcardReason: 'muster.yaml does not name the dead-letter queues',
+  });
+
+/** The right to count the jobs that a drill has left. */
+export const allowCountStandbyJobs = (deployment: DeploymentTarget): readonly Grant[] =>
+  grantIfAnyResource({
+    sid: 'CountStandbyJobs',
+    actions: ['sqs:GetQueueUrl', 'sqs:GetQueueAttributes'],
+    isReadOnly: true,
+    resources: listQueueArns(scopeToModes(deployment, 'move'), ['standby']),
   });
 
 /** The rights to move messages between the listed queues. No other role of Muster can read a message. */
@@ -35,7 +44,7 @@ export function allowForwardMessages(deployment: DeploymentTarget): readonly Gra
   ];
 }
 
-const listQueueArns = (deployment: DeploymentTarget): readonly string[] =>
-  collectFromSides(deployment, SIDES, (app, side) =>
+const listQueueArns = (deployment: DeploymentTarget, sides: readonly Side[] = SIDES): readonly string[] =>
+  collectFromSides(deployment, sides, (app, side) =>
     (app.queues ?? []).map((queue) => buildArn('sqs', app[side], queue[side])),
   );

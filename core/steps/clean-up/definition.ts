@@ -14,5 +14,6 @@ export const cleanUp: StepDefinition<'clean-up'> = {
     'suspend-scaling:to',
     'read-lock',
     'observe-placement',
+    'count-jobs',
   ],
 };
