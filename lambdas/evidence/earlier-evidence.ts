@@ -42,7 +42,9 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
   const unlistedQueues = listUnlistedQueues(findings);
   const unsafeFindings = findings.filter((finding) => isFindingOfKind(finding, 'unsafe-move'));
   const filledQueues = listFindingSubjects(findings, 'standby-jobs');
+  const provisionedRegions = listFindingSubjects(findings, 'has-provisioned');
   return {
+    ...(provisionedRegions.length > 0 && { provisionedRegions }),
     ...(filledQueues.length > 0 && { filledQueues }),
     ...(unsafeFindings.length > 0 && { unsafeFindings }),
     ...(unlistedQueues.length > 0 && { unlistedQueues }),

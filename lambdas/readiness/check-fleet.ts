@@ -17,6 +17,7 @@ import { sampleFleetLoad } from '../../core/readiness/load.ts';
 import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../core/readiness/ready.ts';
 import { type ApplicationReads, listUnansweredReads } from '../../core/readiness/repeat.ts';
 import { listServicesSuspendedByMuster } from '../../core/readiness/suspended-services.ts';
+import { mayRestoreBePending } from '../../core/reconciler/provisioned.ts';
 import { findLastWriter } from '../../core/steps/promote-database/last-writer.ts';
 import { findDisarmingFinding } from '../../core/watch/armed/holding-findings.ts';
 import { getPagingTopicArn } from '../aws/pager.ts';
@@ -114,6 +115,7 @@ export async function checkFleetReadiness(
         ...((mayMove(app) || chosenRegion !== undefined || isIntendedInStandby) && { isIntendedInStandby }),
         isScaleInPending: intentHolder?.plan.from === app.standby && intentHolder.home.scaledIn === undefined,
         isMoveUnderWay: operations.some(isMoveUnderWay),
+        mayLackProvisioned: mayRestoreBePending(operations, startedAt_ms),
         isStandbyAtRest: !isIntendedInStandby && jobRoute === undefined && !operations.some(isMoveUnderWay),
         readMusterAccount: (await accountReaders.getReader({})).read,
         paging: { topicArn: getPagingTopicArn(config) },

@@ -6,6 +6,7 @@ import type { Asked } from '../../simulator/aws/policy-evaluator.ts';
 import { ACCELERATOR_RIGHTS } from './accelerator-rights.ts';
 import { anywhere, arn, ask, CALLED, type Input, type Known, type Rights, text } from './asked.ts';
 import { handedOn, INSTANCE_RIGHTS, tagging } from './instance-rights.ts';
+import { PROVISIONED_RIGHTS } from './provisioned-rights.ts';
 import { QUEUE_RIGHTS } from './queue-rights.ts';
 import { READINESS_RIGHTS } from './readiness-rights.ts';
 import { ROUTE_53_RIGHTS } from './route-53-rights.ts';
@@ -119,6 +120,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   ...INSTANCE_RIGHTS,
   ...READINESS_RIGHTS,
   ...QUEUE_RIGHTS,
+  ...PROVISIONED_RIGHTS,
   'dynamodb:Query': (input, call, known) => [
     ask('dynamodb:Query', table(input, call), {
       'dynamodb:LeadingKeys': [streamOf(input['ExpressionAttributeValues'], ':stream')],

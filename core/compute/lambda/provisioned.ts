@@ -1,11 +1,21 @@
 /**
  * Lambda refuses a reserved concurrency of 0 beside provisioned concurrency, so a stop removes that. It first records
- * each count in a tag of the function, where every later start finds it: an undo, a failback, or a person.
+ * each count in a tag of the function, where the reconciler, the runbook's scripts and people all find it.
  */
 export const PROVISIONED_TAG_PREFIX = 'muster:provisioned:';
 
-/** Returns the aliases and versions whose provisioned concurrency a stop has removed, with their counts. */
-export const listRemovedProvisions = (tags: Readonly<Record<string, string>>): readonly (readonly [string, number])[] =>
+/** Returns the aliases and versions that a stop has recorded. A tag that people have spoilt has no count. */
+export const listRecordedProvisions = (
+  tags: Readonly<Record<string, string>>,
+): readonly { readonly qualifier: string; readonly count: number | undefined }[] =>
   Object.entries(tags)
     .filter(([key]) => key.startsWith(PROVISIONED_TAG_PREFIX))
-    .map(([key, count]) => [key.slice(PROVISIONED_TAG_PREFIX.length), Number(count)]);
+    .map(([key, value]) => ({
+      qualifier: key.slice(PROVISIONED_TAG_PREFIX.length),
+      count: /^[1-9]\d{0,8}$/.test(value) ? Number(value) : undefined,
+    }))
+    // No alias has another name, and the name goes into printed commands.
+    .filter(({ qualifier }) => /^[\w-]+$/.test(qualifier));
+
+/** Returns the alias or version at the end of a qualified ARN. */
+export const getQualifier = (arn: string): string => arn.slice(arn.lastIndexOf(':') + 1);

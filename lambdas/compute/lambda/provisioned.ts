@@ -1,45 +1,103 @@
 import {
   DeleteProvisionedConcurrencyConfigCommand,
+  GetFunctionConcurrencyCommand,
   type LambdaClient,
-  ListProvisionedConcurrencyConfigsCommand,
   ListTagsCommand,
   PutProvisionedConcurrencyConfigCommand,
+  type PutProvisionedConcurrencyConfigRequest,
+  paginateListProvisionedConcurrencyConfigs,
   TagResourceCommand,
   UntagResourceCommand,
 } from '@aws-sdk/client-lambda';
-import { listRemovedProvisions, PROVISIONED_TAG_PREFIX } from '../../../core/compute/lambda/provisioned.ts';
-import { isNotFoundError } from '../../base/errors.ts';
+import {
+  getQualifier,
+  listRecordedProvisions,
+  PROVISIONED_TAG_PREFIX,
+} from '../../../core/compute/lambda/provisioned.ts';
+import { isNotFoundError, toCallFailure } from '../../base/errors.ts';
 import { waitForTurn } from './pacing.ts';
 
-/** Records a function's provisioned concurrency, and then removes it. Returns false if it has none. */
-export async function removeProvisioned(lambda: LambdaClient, quotaKey: string, arn: string): Promise<boolean> {
+/** Returns the requested counts by qualified ARN. */
+async function readProvisioned(
+  client: LambdaClient,
+  quotaKey: string,
+  FunctionName: string,
+): Promise<Map<string, number>> {
+  const counts = new Map<string, number>();
   await waitForTurn(quotaKey);
-  const answer = await lambda.send(new ListProvisionedConcurrencyConfigsCommand({ FunctionName: arn }));
-  const configs = answer.ProvisionedConcurrencyConfigs ?? [];
-
-  for (const { FunctionArn = '', RequestedProvisionedConcurrentExecutions: count } of configs) {
-    const Qualifier = FunctionArn.split(':')[7];
-    await waitForTurn(quotaKey);
-    const Tags = { [`${PROVISIONED_TAG_PREFIX}${Qualifier}`]: String(count) };
-    await lambda.send(new TagResourceCommand({ Resource: arn, Tags }));
-    await waitForTurn(quotaKey);
-    await lambda.send(new DeleteProvisionedConcurrencyConfigCommand({ FunctionName: arn, Qualifier }));
-  }
-  return configs.length > 0;
+  for await (const page of paginateListProvisionedConcurrencyConfigs({ client }, { FunctionName }))
+    for (const config of page.ProvisionedConcurrencyConfigs ?? [])
+      counts.set(config.FunctionArn ?? '', config.RequestedProvisionedConcurrentExecutions ?? 0);
+  return counts;
 }
 
-/** Requests what a stop has removed. Lambda allocates it within minutes, and runs the function on demand until then. */
-export async function restoreProvisioned(lambda: LambdaClient, quotaKey: string, arn: string): Promise<void> {
-  const { Tags = {} } = await lambda.send(new ListTagsCommand({ Resource: arn }));
+/** Removes a function's provisioned concurrency, but only once its tags hold the counts. Returns false if it has none. */
+export async function removeProvisioned(lambda: LambdaClient, quotaKey: string, name: string): Promise<boolean> {
+  const counts = await readProvisioned(lambda, quotaKey, name);
+  const [firstArn] = counts.keys();
+  if (firstArn === undefined) return false;
 
-  for (const [Qualifier, ProvisionedConcurrentExecutions] of listRemovedProvisions(Tags)) {
+  const Resource = firstArn.slice(0, firstArn.lastIndexOf(':'));
+  const tags = [...counts].map(([arn, count]) => [PROVISIONED_TAG_PREFIX + getQualifier(arn), String(count)]);
+  await waitForTurn(quotaKey);
+  await lambda.send(new TagResourceCommand({ Resource, Tags: Object.fromEntries(tags) }));
+
+  for (const arn of counts.keys()) {
     await waitForTurn(quotaKey);
-    const input = { FunctionName: arn, Qualifier, ProvisionedConcurrentExecutions };
-    // A deployment may have deleted the version.
-    await lambda.send(new PutProvisionedConcurrencyConfigCommand(input)).catch((error: unknown) => {
-      if (!isNotFoundError(error)) throw error;
-    });
-    await waitForTurn(quotaKey);
-    await lambda.send(new UntagResourceCommand({ Resource: arn, TagKeys: [`${PROVISIONED_TAG_PREFIX}${Qualifier}`] }));
+    const input = { FunctionName: name, Qualifier: getQualifier(arn) };
+    await lambda.send(new DeleteProvisionedConcurrencyConfigCommand(input)).catch(ignoreNotFound);
   }
+  return true;
+}
+
+/**
+ * Requests what a stop has removed from a function that runs again, and does not wait for the allocation. Returns false
+ * if Lambda refuses a request, as it does during a canary. That request keeps its tag.
+ */
+export async function restoreProvisioned(lambda: LambdaClient, quotaKey: string, arn: string): Promise<boolean> {
+  await waitForTurn(quotaKey);
+  const answer = await lambda.send(new ListTagsCommand({ Resource: arn })).catch(ignoreNotFound);
+  const recorded = listRecordedProvisions(answer?.Tags ?? {});
+  if (recorded.length === 0) return true;
+
+  const FunctionName = arn.slice(arn.lastIndexOf(':') + 1);
+  await waitForTurn(quotaKey);
+  const reservation = await lambda.send(new GetFunctionConcurrencyCommand({ FunctionName }));
+  if (reservation.ReservedConcurrentExecutions === 0) return true;
+
+  const present = await readProvisioned(lambda, quotaKey, FunctionName);
+  let isComplete = true;
+  for (const { qualifier: Qualifier, count } of recorded) {
+    // A count that a deployment or auto scaling has set since is newer than the tag.
+    if (!present.has(`${arn}:${Qualifier}`)) {
+      if (count === undefined) continue;
+      await waitForTurn(quotaKey);
+      const isAccepted = await tryProvision(lambda, {
+        FunctionName,
+        Qualifier,
+        ProvisionedConcurrentExecutions: count,
+      });
+      isComplete &&= isAccepted;
+      if (!isAccepted) continue;
+    }
+    await waitForTurn(quotaKey);
+    await lambda.send(new UntagResourceCommand({ Resource: arn, TagKeys: [PROVISIONED_TAG_PREFIX + Qualifier] }));
+  }
+  return isComplete;
+}
+
+/** Also returns true if a deployment has deleted the alias or version, which then needs nothing. */
+async function tryProvision(lambda: LambdaClient, input: PutProvisionedConcurrencyConfigRequest): Promise<boolean> {
+  try {
+    await lambda.send(new PutProvisionedConcurrencyConfigCommand(input));
+    return true;
+  } catch (error) {
+    if (toCallFailure(error).kind !== 'refused') throw error;
+    return isNotFoundError(error);
+  }
+}
+
+function ignoreNotFound(error: unknown): undefined {
+  if (!isNotFoundError(error)) throw error;
+  return undefined;
 }

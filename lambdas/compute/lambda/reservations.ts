@@ -9,16 +9,15 @@ import type { Side } from '../../../core/base/side.ts';
 import { findReservation } from '../../../core/compute/lambda/config.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
-import { readEnvironment } from '../../base/environment.ts';
-import { isNotFoundError, toCallFailure, tryCall } from '../../base/errors.ts';
+import { isNotFoundError, toCallFailure } from '../../base/errors.ts';
 import type { ComputeClient } from '../client.ts';
 import { callPaced, waitForTurn } from './pacing.ts';
-import { removeProvisioned, restoreProvisioned } from './provisioned.ts';
+import { removeProvisioned } from './provisioned.ts';
 
 /** The moves of a group run side by side, and cannot pace each other's calls. */
 export const THROTTLED_ATTEMPTS = 12;
 
-/** Stops and starts the functions of one service in one region. */
+/** Stops and starts the functions of one service in one region. The reconciler restores their provisioned concurrency. */
 export function createSetter(
   place: ServiceOfKind<'lambda'>[Side],
   region: string,
@@ -26,13 +25,6 @@ export function createSetter(
 ): ComputeClient['set'] {
   const { functions } = place;
   const quotaKey = `${clientOptions.account?.id ?? 'own'} ${region}`;
-  const connect = (options: ClientOptions, throttledAttempts: number): LambdaClient =>
-    new LambdaClient(createClientConfig(region, { ...options, throttledAttempts }));
-
-  function getArn(name: string): string {
-    const [, partition, , , ownAccount] = readEnvironment().stateMachineArnPrefix.split(':');
-    return `arn:${partition}:lambda:${region}:${clientOptions.account?.id ?? ownAccount}:function:${name}`;
-  }
 
   /** Only a function with provisioned concurrency costs further calls. */
   async function stop(lambda: LambdaClient, name: string): Promise<void> {
@@ -40,24 +32,16 @@ export function createSetter(
       await reserve(lambda, name, 0);
     } catch (error) {
       const mayBeProvisioned = error instanceof Error && error.name === 'InvalidParameterValueException';
-      if (!mayBeProvisioned || !(await removeProvisioned(lambda, quotaKey, getArn(name)))) throw error;
+      if (!mayBeProvisioned || !(await removeProvisioned(lambda, quotaKey, name))) throw error;
       await waitForTurn(quotaKey);
       await reserve(lambda, name, 0);
     }
   }
 
-  /** Users need none of this, so a failure ends it, and fails no start. Readiness names what remains. */
-  function tryRestoreProvisioned(names: readonly string[]): Promise<unknown> {
-    const lambda = connect({ ...clientOptions, timeout_ms: 1_500, attempts: 1 }, THROTTLED_ATTEMPTS);
-    const restore = (name: string): Promise<void> =>
-      restoreProvisioned(lambda, quotaKey, getArn(name)).catch((error: unknown) => {
-        if (toCallFailure(error).kind !== 'refused') throw error;
-      });
-    return tryCall(callPaced(quotaKey, names, restore));
-  }
-
   async function set({ desired, stoppedParts = [] }: Capacity): Promise<void> {
-    const lambda = connect(clientOptions, THROTTLED_ATTEMPTS);
+    const lambda = new LambdaClient(
+      createClientConfig(region, { ...clientOptions, throttledAttempts: THROTTLED_ATTEMPTS }),
+    );
     // An undo keeps the count from before Muster's first change, but may have the list from a later one.
     const keptStopped = desired + stoppedParts.length <= functions.length ? stoppedParts : [];
     const change = async (name: string): Promise<void> => {
@@ -77,8 +61,6 @@ export function createSetter(
         refusals.push(error);
       }),
     );
-
-    if (desired > 0) await tryRestoreProvisioned(functions.filter((name) => !keptStopped.includes(name)));
 
     const refusal = refusals.find((error) => !isNotFoundError(error) || refusals.length === functions.length);
     if (refusal !== undefined) throw refusal;

@@ -1,4 +1,5 @@
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
+import { SIDES } from '../../../core/base/side.ts';
 import { withListener } from '../../rehearsal/scenarios/fence.ts';
 import { API_GATEWAYS } from '../../rehearsal/scenarios/routing.ts';
 import { startCounter } from '../truth/counter.ts';
@@ -26,6 +27,9 @@ const FUNCTIONS: ServiceConfig = {
   idle: BOTH_RUN,
 };
 
+/** What the setting `provisioned` gives the function shop-write, by alias or version. */
+export const PROVISIONED = { home: { live: 20, 7: 2 }, standby: { live: 1 } } as const;
+
 /** What can stop the old region, and what its second writer would destroy. */
 export const WRITER_SETTINGS: Readonly<Record<string, Setting>> = {
   /** The shop is two functions behind API Gateway. Only sandbox/explorer/draw/draw-lambda.ts draws it. */
@@ -39,6 +43,21 @@ export const WRITER_SETTINGS: Readonly<Record<string, Setting>> = {
       traffic: { ...traffic, ...API_GATEWAYS },
       verify: { ...verify, regionHeader: 'x-region' },
     })),
+  }),
+  /** A function has provisioned concurrency. With `canary`, its alias has weights, so Lambda refuses to restore that. */
+  provisioned: define({
+    values: ['none', 'alias', 'alias', 'canary'],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, setup) => setup['lambda'] === true,
+    prepare: (world, value) => {
+      const shop = world.applications.find(({ name }) => name === 'shop');
+      const weightedAliases = value === 'canary' ? ['live'] : [];
+      for (const side of SIDES)
+        shop?.services.functions
+          .find(shop.config[side], 'shop-write')
+          ?.annotate({ provisioned: PROVISIONED[side], weightedAliases });
+    },
   }),
   /** `muster init` drafts the fence's listener for a replica behind a load balancer, unless that belongs to Kubernetes. */
   draftedFence: define({

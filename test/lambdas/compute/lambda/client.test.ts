@@ -44,6 +44,7 @@ function setUpLambda() {
     GetFunctionConcurrency: answer(false),
     PutFunctionConcurrency: answer(true),
     DeleteFunctionConcurrency: answer(true),
+    ListProvisionedConcurrencyConfigs: {},
   });
 
   const addService = (count: number, prefix = 'f') => {
