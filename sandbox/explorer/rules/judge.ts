@@ -18,6 +18,7 @@ import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
 import { MODE } from './mode.ts';
 import { PLANNED_LOSS } from './planned-loss.ts';
+import { PROVISIONED_CONCURRENCY } from './provisioned.ts';
 import { RENEWALS } from './renewals.ts';
 import { REPORTS_OF_WATCH } from './reports.ts';
 import { RESUMPTION } from './resumption.ts';
@@ -59,6 +60,7 @@ export const RULES: Readonly<Record<string, Rule>> = {
   ...PAGES,
   ...REPORTS_OF_WATCH,
   ...WORK,
+  ...PROVISIONED_CONCURRENCY,
 };
 
 const formatTruth = ({ users, entrances = [], writer, workers }: Truth): string =>
