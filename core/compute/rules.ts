@@ -53,6 +53,8 @@ export interface ComputeRules {
   readonly canLackBounds: boolean;
   /** Returns the runbook's scaling commands. A count of 0 also suspends auto scaling, and any other count resumes it. */
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
+  /** Returns the commands that complete a start. Users must not wait for them. */
+  listAfterStartCommands?(side: Side, region: string): readonly string[];
   /** Returns a command that prints the state of each stopping task or instance, and nothing once all have ended. */
   formatStoppingCommand(side: Side, region: string): string;
   /** Returns a command that prints the service's latest events, which say why it does not start. */

@@ -265,11 +265,23 @@ export function buildRestoreIdleStep(app: ApplicationConfig): ManualStep | undef
     commands: [
       `# Only when no user reaches ${app.home} any more.`,
       ...services.flatMap((service) => getComputeRules(service).listScaleCommands('home', app.home, service.idle)),
+      ...listAfterStartCommands(app, 'home'),
     ],
     expectedResult: 'no error.',
     troubleshooting: `start it in the console. While ${app.home} is stopped, it cannot take over.`,
   };
 }
+
+const listAfterStartCommands = (app: ApplicationConfig, side: Side): readonly string[] =>
+  app.services.flatMap((service) => getComputeRules(service).listAfterStartCommands?.(side, app[side]) ?? []);
+
+/** Returns the step that follows the users' arrival. Most kinds of service have no command in it. */
+export const buildFinishStartStep = (app: ApplicationConfig): ManualStep => ({
+  plannedOrder: 10.5,
+  commands: listAfterStartCommands(app, 'standby'),
+  expectedResult: 'no error.',
+  troubleshooting: 'go on, and repeat it later: users are served without it.',
+});
 
 function buildVerifyStep(app: ApplicationConfig): ManualStep {
   const { headers, healthUrl, writeUrl } = app.verify;

@@ -15,6 +15,7 @@ import { findRotationRules, getTrafficRunbook } from '../traffic/kinds.ts';
 import { getStepTitleForApp } from '../wording/text.ts';
 import { formatNeededPrograms, listAdvice } from './advice.ts';
 import {
+  buildFinishStartStep,
   buildRestoreIdleStep,
   getManualStep,
   listServicesStartedByStep,
@@ -147,6 +148,9 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
     const title = getStepTitleForApp(step.id, app);
     return manualStep === undefined || manualStep.commands.length === 0 ? [] : [{ title, manualStep }];
   });
+  const finishStep = buildFinishStartStep(app);
+  if (finishStep.commands.length > 0)
+    steps.push({ title: `Finish the start in ${app.standby}`, manualStep: finishStep });
   const restoreStep = mode === 'planned' ? buildRestoreIdleStep(app) : undefined;
   if (restoreStep !== undefined) steps.push({ title: `Give ${app.home} its idle capacity`, manualStep: restoreStep });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { renderRunbookPage } from '../../core/runbook/instructions.ts';
 import { renderRunbook } from '../../core/runbook/runbook.ts';
-import { hasCli } from '../sim/aws-terminal.ts';
+import { hasCli, openTerminal as openPageTerminal } from '../sim/aws-terminal.ts';
 import { buildShape, formatShape, type ShapeWord } from '../sim/stories/shape.ts';
 import { keepAwsLoaded } from '../warm-aws.ts';
 import { type Answers, config, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
@@ -22,9 +22,17 @@ test.runIf(hasCli && hasDig)(
       ['read', 'write'].map(
         (name) => world.services.functions.find(region, `shop-${name}-${letter}`)?.spec.reservedConcurrency,
       );
+    const [home, standby] = [
+      world.services.functions.find(app.home, 'shop-write-a'),
+      world.services.functions.find(app.standby, 'shop-write-b'),
+    ];
+    const readProvisioned = () => [home, standby].map((one) => ({ ...one?.spec.provisioned, ...one?.spec.tags }));
+    home?.annotate({ provisioned: { live: 20, 7: 2 } });
+    standby?.annotate({ provisioned: { live: 1 } });
     const listChanges = (since: number): readonly string[] =>
       world.calls
         .slice(since)
+        .filter(({ outcome }) => outcome !== 'InvalidParameterValueException')
         .filter(({ action }) => /^(Put|Delete)FunctionConcurrency|^ChangeResourceRecordSets/.test(action))
         .map(({ action, region }) => (action.startsWith('Change') ? 'users' : `${action.slice(0, 3)} ${region}`));
 
@@ -39,6 +47,7 @@ test.runIf(hasCli && hasDig)(
       });
       expect(listChanges(since)).toEqual([`Put ${from}`, `Put ${from}`, 'users', `Del ${from}`, `Put ${from}`]);
       expect(state().users).toBe(to);
+      expect(readProvisioned()).toEqual([{ live: 20, 7: 2 }, { live: 1 }]);
     }
     expect(readReserved(app.home, 'a')).toEqual([undefined, 40]);
     expect(readReserved(app.standby, 'b')).toEqual([undefined, 40]);
@@ -46,13 +55,45 @@ test.runIf(hasCli && hasDig)(
     expect((await run('promote-dr.sh', ['failover'], [app.standby])).code).toBe(0);
     expect((await run('promote-dr.sh', ['idle'], [])).code).toBe(0);
     expect(readReserved(app.home, 'a')).toEqual([0, 0]);
+    expect(readProvisioned()[0]).toEqual({ 'muster:provisioned:live': '20', 'muster:provisioned:7': '2' });
 
+    // A deployment has set another count since the stop.
+    home?.annotate({ provisioned: { live: 30 } });
+    const since = world.calls.length;
     expect((await run('force-home.sh', ['failover'], [app.home])).code).toBe(0);
     expect(readReserved(app.home, 'a')).toEqual([undefined, 40]);
     expect(readReserved(app.standby, 'b')).toEqual([0, 0]);
     expect(state().users).toBe(app.home);
+    expect(readProvisioned()).toEqual([{ live: 30, 7: 2 }, { 'muster:provisioned:live': '1' }]);
+    const actions = world.calls.slice(since).map(({ action }) => action);
+    expect(actions.indexOf('ListTags')).toBeGreaterThan(actions.lastIndexOf('ChangeResourceRecordSets'));
   },
   900_000,
+);
+
+test.runIf(hasCli)(
+  'the commands by hand stop a function with provisioned concurrency, and restore what no deployment has',
+  async () => {
+    const config = buildShape(SERVERLESS);
+    const { world, app, type, page, pass } = await openPageTerminal({ config: () => config });
+    const write = world.services.functions.find(app.home, 'shop-write-a');
+    write?.annotate({ provisioned: { live: 20, live2: 3, 7: 2 }, tags: { team: 'shop' } });
+    const blocks = [...(page.split('## By hand, planned')[1] ?? '').matchAll(/```sh\n(.*?)```/gs)].map(
+      ([, block = '']) => block,
+    );
+    const typeBlock = (pattern: RegExp) =>
+      type(blocks.find((block) => pattern.test(block))?.replace(/^sleep .*/m, '') ?? 'false');
+
+    await typeBlock(/executions 0/);
+    expect(write?.spec).toMatchObject({ reservedConcurrency: 0, tags: { 'muster:provisioned:live': '20' } });
+
+    await pass(60);
+    write?.annotate({ provisioned: { live2: 5 } });
+    await typeBlock(/Only when no user reaches/);
+    expect([write?.spec.provisioned, write?.spec.tags]).toEqual([{ live: 20, live2: 5, 7: 2 }, { team: 'shop' }]);
+    expect(page).toMatch(/By hand, forced.*curl.*Finish the start in us-west-2.*By hand, planned/s);
+  },
+  300_000,
 );
 
 describe('a planned move by script, with a table', () => {

@@ -11,11 +11,13 @@ import { bash } from '../../base/shell.ts';
  * - `KIND_list_target_groups` prints the target groups between which deployments move the service.
  * A kind that needs more than rights in IAM also defines `KIND_check_access`, which logs why it fails.
  * A kind that may serve users while its API fails defines `KIND_is_presumed_up`.
+ * A kind whose start has a part that users must not wait for defines `KIND_finish_start`, which only logs a failure.
  */
 export const CAPACITY_BASH = bash`
 # ---- Services: each function acts on the current service of each_from_service or each_to_service ----
 
 check_service_access() { ! declare -F "$KIND"_check_access >/dev/null || "$KIND"_check_access; }
+finish_start() { ! declare -F "$KIND"_finish_start >/dev/null || "$KIND"_finish_start; }
 
 # Prints every target group that may contain the service's tasks. A blue/green deployment alternates between groups.
 list_target_groups() {

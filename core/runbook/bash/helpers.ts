@@ -104,18 +104,18 @@ min() { if [ "$1" -lt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 # Checks that your credentials belong to the right account, and that Muster is not moving the same application now.
 # This is the first call: the AWS CLI assumes a profile's role in the region of that call, and caches the session.
 check_caller() {
-  local who account partition kind running
+  local who kind running
   who=$(aws sts get-caller-identity --region "$TO" --query '[Account,Arn]') ||
     die "AWS does not know you in $TO, or does not answer there: sign in again, or check AWS_PROFILE."
-  read -r account who <<<"$who"
+  read -r ACCOUNT who <<<"$who"
   log "you are $who"
-  [ -z "$APP_ACCOUNT" ] || [ "$account" = "$APP_ACCOUNT" ] ||
-    die "$APP lives in the account $APP_ACCOUNT, and these are credentials of $account: set AWS_PROFILE, then run this script again."
-  partition=$\{who#arn:}
-  partition=$\{partition%%:*}
+  [ -z "$APP_ACCOUNT" ] || [ "$ACCOUNT" = "$APP_ACCOUNT" ] ||
+    die "$APP lives in the account $APP_ACCOUNT, and these are credentials of $ACCOUNT: set AWS_PROFILE, then run this script again."
+  PARTITION=$\{who#arn:}
+  PARTITION=$\{PARTITION%%:*}
   for kind in promote failback; do
     if running=$(with_short_timeout aws stepfunctions list-executions --region "$STANDBY" --status-filter RUNNING \
-      --state-machine-arn "arn:$partition:states:$STANDBY:$\{MUSTER_ACCOUNT:-$account}:stateMachine:$MUSTER-$kind" \
+      --state-machine-arn "arn:$PARTITION:states:$STANDBY:$\{MUSTER_ACCOUNT:-$ACCOUNT}:stateMachine:$MUSTER-$kind" \
       --query "executions[?contains(name, '-$APP-')]|[0].executionArn" 2>/dev/null); then
       [ "$running" = None ] ||
         die "Muster itself is at work. Leave it, or stop it first and wait 2 minutes:

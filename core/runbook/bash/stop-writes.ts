@@ -103,6 +103,7 @@ restore_idle() {
     log "waits $DNS_TTL_S s: then no old answer leads to $FROM, and it gets its idle capacity"
     sleep "$DNS_TTL_S"
     each_from_service start_idle_service || log "$FROM STAYS STOPPED at least in part. $again"
+    each_from_service finish_start
   fi
 }
 `;

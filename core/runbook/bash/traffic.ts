@@ -40,6 +40,7 @@ MOVE_RESULT="Users are in $TO"
 print_outcome() {
   [ -z "$JOBS_NOTICE" ] || log "$JOBS_NOTICE"
   verify_entrances
+  each_to_service finish_start
   [ "$WORKERS_STARTED" = no ] || wait_for 900 "workers in $TO" are_workers_up || WORKERS_STARTED=no
   [ -z "$FAILED_ENTRANCES" ] || { print_heading "Some users are not served:$FAILED_ENTRANCES" && return; }
   if ! are_users_seen; then
