@@ -15,8 +15,13 @@ const BRANCH_END_PATTERN = /(^|;)\s*(fi|esac)\b/g;
 export function parseUserData(base64: string): Container['environment'] {
   const script = BASE64_PATTERN.test(base64) ? atob(base64) : '';
   const assignments: { readonly name: string; readonly value: string; readonly isCertain: boolean }[] = [];
+  // A condition may stand on the line before its command.
+  const lines = script
+    .replace(/^\s*#.*/gm, '')
+    .replace(/(&&|\|\|)[\s\\]+/g, '$1 ')
+    .split('\n');
   let depth = 0;
-  for (const line of script.split('\n').filter((one) => !/^\s*#/.test(one))) {
+  for (const line of lines) {
     depth += line.match(BRANCH_START_PATTERN)?.length ?? 0;
     for (const { 1: name = '', 2: quoted, 3: singleQuoted, 4: bare = '', index } of line.matchAll(ASSIGNMENT_PATTERN)) {
       const value = quoted ?? singleQuoted ?? bare;

@@ -1,7 +1,12 @@
 import { SECRET_HEADER } from '../../application/admission.ts';
-import { type Happening, isMusters, NOTHING, named, type Rule } from './rule.ts';
+import { PASSWORD_VARIABLE, USER_DATA } from '../../world/password.ts';
+import { type Happening, isMusters, named, type Rule } from './rule.ts';
 
-const SECRET = new RegExp(`${SECRET_HEADER.name}|${SECRET_HEADER.value}`, 'i');
+const SECRET = new RegExp(
+  [SECRET_HEADER.name, SECRET_HEADER.value, PASSWORD_VARIABLE.value, USER_DATA.replaceAll('+', '\\+')].join('|'),
+  'i',
+);
+const SUBJECT = 'a name or a value of verify.headers, or the password in a workload’s variables';
 
 type Output = readonly [place: string, content: unknown];
 
@@ -9,7 +14,10 @@ function holdsSecret(content: unknown): boolean {
   if (typeof content === 'string') return SECRET.test(content);
   if (ArrayBuffer.isView(content))
     return SECRET.test(Buffer.from(content.buffer, content.byteOffset, content.byteLength).toString());
-  return typeof content === 'object' && content !== null && Object.entries(content).flat().some(holdsSecret);
+  if (typeof content !== 'object' || content === null) return false;
+  return (
+    Object.values(content).some(holdsSecret) || (!Array.isArray(content) && Object.keys(content).some(holdsSecret))
+  );
 }
 
 function listOutputs(happened: Happening): readonly Output[] {
@@ -30,9 +38,8 @@ function listOutputs(happened: Happening): readonly Output[] {
 
 export const secretStaysSecret: Rule = {
   name: 'secret-stays-secret',
-  says: 'no ledger event, log line, message, dialog or call to AWS contains a name or a value of verify.headers',
+  says: `no ledger event, log line, message, dialog or call to AWS contains ${SUBJECT}`,
   begin: ({ world }) => {
-    if (world.applications.every(({ config }) => config.verify.headers === undefined)) return () => NOTHING;
     const { logs } = world.lambda;
     let readLineCount = 0;
     return (happened) => {
@@ -42,7 +49,7 @@ export const secretStaysSecret: Rule = {
       readLineCount = logs.length;
       return [...newLines, ...listOutputs(happened)]
         .filter(([, content]) => holdsSecret(content))
-        .map(([place]) => `${place} contains a name or a value of verify.headers`);
+        .map(([place]) => `${place} contains ${SUBJECT}`);
     };
   },
 };

@@ -2,6 +2,7 @@ import type { CapacityConfig } from '../../../core/base/config/schema.ts';
 import type { Side } from '../../../core/base/side.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { Workload } from '../../../simulator/aws/services/eks/workload.ts';
+import { PASSWORD_VARIABLE } from '../password.ts';
 import { getNormalCapacity, seedTargetGroups } from '../seed-services.ts';
 import type { ComputeKind } from './compute-kind.ts';
 import type { ServiceOf, Site } from './site.ts';
@@ -58,7 +59,8 @@ export const COUNT_DRIVER: ComputeKind<DriverService> = {
     const { name } = service;
     ecr.seedImage(region, name, '1', `sha256:${name}`);
     const image = `${accountId}.dkr.ecr.${region}.amazonaws.com/${name}:1`;
-    getWorkload(site, service, side).containers = [{ name, image, env: [{ name: 'AWS_REGION', value: region }] }];
+    const env = [{ name: 'AWS_REGION', value: region }, PASSWORD_VARIABLE];
+    getWorkload(site, service, side).containers = [{ name, image, env }];
   },
   apis: ['lambda'],
   faults: [],

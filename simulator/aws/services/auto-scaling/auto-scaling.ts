@@ -30,6 +30,8 @@ interface SeedGroup {
   readonly zones?: readonly string[];
   readonly subnetIds?: readonly string[];
   readonly securityGroupIds?: readonly string[];
+  /** In Base64. */
+  readonly userData?: string;
   readonly targetGroupArns?: readonly string[];
   /** Makes instances behind a load balancer drain for the deregistration delay before they shut down. Off by default. */
   readonly drains?: boolean;
@@ -148,6 +150,7 @@ function seedGroup(state: AutoScalingState, seed: SeedGroup): void {
     ImageId,
     InstanceType: group.instanceType,
     SecurityGroupIds: [...(seed.securityGroupIds ?? [])],
+    ...(seed.userData !== undefined && { UserData: seed.userData }),
   });
   for (let index = 0; index < seed.desired / (seed.weight ?? 1); index += 1) state.seedInstance(group);
   state.reconcile(group);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { withSecretHeaders } from '../../../../sandbox/explorer/settings/closed-settings.ts';
+import { PASSWORD_VARIABLE, USER_DATA } from '../../../../sandbox/world/password.ts';
 import { STANDBY } from '../../world/bare-world.ts';
 import { planOf, Stage } from './stage.ts';
 
@@ -47,3 +48,14 @@ test.each(Object.entries(OUTPUTS))(
     expect(await listLeaks('shop/muster-headers')).toEqual([]);
   },
 );
+
+test.each(Object.entries(OUTPUTS))('leaking a workload’s password into %s is a violation', async (place, write) => {
+  const listLeaks = async (text: string): Promise<readonly string[]> => {
+    const stage = new Stage();
+    await write(stage, text);
+    return stage.violations().filter((violation) => violation.includes(`secret-stays-secret: ${place}`));
+  };
+  expect(await listLeaks(`got ${PASSWORD_VARIABLE.value}`)).toHaveLength(1);
+  expect(await listLeaks(USER_DATA)).toHaveLength(1);
+  expect(await listLeaks(PASSWORD_VARIABLE.name)).toEqual([]);
+});
