@@ -70,15 +70,17 @@ export interface WorkerDraft extends WorkerPair {
   readonly name: string;
 }
 
-/** The functions of an application's APIs that Muster can stop. */
+/** The functions of an application's APIs that Muster can list. */
 interface FunctionsDraft extends Readonly<Record<Side, readonly LambdaFunction[]>> {
   /**
-   * True if no function was left out. Otherwise the draft only suggests these: Muster would take the region for
-   * stopped, and report no loss, while the others still write.
+   * False if a move needs a function that was left out. The draft then only suggests these: Muster would take the region
+   * for stopped, and report no loss, while the others still write.
    */
   readonly areAll: boolean;
   /** True if only Terraform state was searched. Another state may have more. */
   readonly isFromState: boolean;
+  /** False if a planned move leaves them running. */
+  readonly isStopNeeded: boolean;
 }
 
 export type QueuePair = Readonly<Record<Side, string>>;

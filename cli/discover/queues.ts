@@ -2,6 +2,7 @@
 
 import { areFedAlike } from '../../core/aws/queues.ts';
 import { MAX_QUEUES } from '../../core/base/config/workers.ts';
+import { asString } from '../../core/base/json.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { pairQueues, type QueueAddress } from '../../core/data/queues.ts';
 import type { ApplicationDraft, QueuePair, WorkerDraft } from './application-draft.ts';
@@ -35,12 +36,12 @@ function pairByVariable(service: ServiceDraft, inventory: Inventory): readonly R
     .map(({ queue, twin }) => ({ home: queue, standby: twin }));
 }
 
-/** Returns whether both queues get each job. */
-const hasSameJobs = (draft: ApplicationDraft, names: QueuePair, inventory: Inventory): boolean =>
-  areFedAlike(
-    { data: [...draft.stores] },
-    SIDES.map((side) => inventory[side].queuePolicies?.get(names[side])),
-  );
+/** Returns whether both queues get each job. A replicated bucket feeds them whichever application has it. */
+function hasSameJobs(names: QueuePair, inventory: Inventory): boolean {
+  // A queue may be called `constructor`, which every object inherits.
+  const policies = SIDES.map((side) => asString(inventory[side].queuePolicies?.[names[side]]));
+  return areFedAlike({ data: [...inventory.stores.items] }, policies);
+}
 
 /** Leaves a consumer alone that is on in both regions, if each region needs its own: for its users, or for its copies. */
 export function withoutRegionalConsumers(draft: ApplicationDraft, inventory: Inventory): ApplicationDraft {
@@ -48,7 +49,7 @@ export function withoutRegionalConsumers(draft: ApplicationDraft, inventory: Inv
     standby.isEnabled &&
     'source' in home &&
     'source' in standby &&
-    (canServeBoth(draft) || hasSameJobs(draft, { home: home.source, standby: standby.source }, inventory));
+    (canServeBoth(draft) || hasSameJobs({ home: home.source, standby: standby.source }, inventory));
   return { ...draft, workers: draft.workers.filter((worker) => !isRegional(worker)) };
 }
 
@@ -106,7 +107,7 @@ export function addQueues(drafts: readonly ApplicationDraft[], inventory: Invent
       if (owners.length > 1)
         obstacle = `${formatNameList(owners)} use it. CHECK: add { home: ${home}, standby: ${standby} } to queues of the one that consumes it`;
 
-      if (hasSameJobs(draft, { home, standby }, inventory))
+      if (hasSameJobs({ home, standby }, inventory))
         notes.push(`its queues ${home} and ${standby} both get each job, so none is forwarded`);
       else if (!owners.includes(draft.name)) notes.push(`its queue ${home} moves with ${formatNameList(owners)}`);
       else if (obstacle === undefined) queues.push({ home, standby });

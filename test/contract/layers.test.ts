@@ -119,6 +119,7 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
   },
   'A smoke test and a target group also have a type with the name `lambda`': {
     'cli/discover/account/read-region.ts': 1,
+    'cli/discover/terraform/terraform-balancers.ts': 1,
     'core/readiness/checks/named-parts.ts': 1,
     'infra/grants/drill.ts': 1,
     'lambdas/steps/smoke-tests/step.ts': 1,

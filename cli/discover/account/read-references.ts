@@ -46,6 +46,15 @@ export function readProxyEndpoints(
   reader: AccountReader,
 ): Promise<readonly DatabaseEndpoint[]> {
   const hosts = listResolvedAddresses(listVariables(regions.flatMap(({ services }) => services.items)), records);
+  return readProxies(regions, hosts, reader);
+}
+
+/** Returns the databases behind those of the hosts that are RDS proxies. */
+export function readProxies(
+  regions: readonly RegionInventory[],
+  hosts: readonly string[],
+  reader: AccountReader,
+): Promise<readonly DatabaseEndpoint[]> {
   const proxies = regions.flatMap(({ region }) =>
     hosts.filter((host) => findDataEndpointKind(host, region) === 'proxy').map((host) => ({ host, region })),
   );

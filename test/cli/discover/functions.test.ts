@@ -2,8 +2,21 @@ import { expect, test } from 'vitest';
 import { draftApplications } from '../../../cli/discover/draft.ts';
 import { mergeInventories } from '../../../cli/discover/inventory.ts';
 import { renderConfig } from '../../../cli/discover/write/write.ts';
-import { ANSWERS, aliasRecord, arn, aurora, draft, HOME, inBoth, type Part, STANDBY } from '../terraform-shapes.ts';
-import { api, discover, getApiId, lambda, permit, replicated, TABLE, toGatewayHost } from './accounts.ts';
+import {
+  ANSWERS,
+  aliasRecord,
+  arn,
+  aurora,
+  balancer,
+  draft,
+  elb,
+  getBalancerHost,
+  HOME,
+  inBoth,
+  type Part,
+  STANDBY,
+} from '../terraform-shapes.ts';
+import { api, discover, endpoint, getApiId, lambda, permit, replicated, TABLE, toGatewayHost } from './accounts.ts';
 
 const permitApi = (region: string, name: string, path = '*/*'): Part =>
   permit(region, name, { source_arn: arn('execute-api', region, `${getApiId(region)}/${path}`) });
@@ -42,13 +55,101 @@ test('each region gets its own functions, with their reservations', async () => 
   expect(notes).not.toContain('stop');
 });
 
-test.each<[string, readonly Part[], boolean]>([
-  ['a table', [TABLE], true],
-  ['a read replica', replicated('api'), true],
-  ['Aurora', aurora('api'), false],
-])('with %s, the functions are drafted only if a move must stop them', async (_, data, isDrafted) => {
-  const { text } = await draft(...api(), ...data, ...inBoth((region) => served(region, 'read')));
-  expect(text.includes('kind: lambda')).toBe(isDrafted);
+test.each<[string, readonly Part[], string]>([
+  ['a table', [TABLE], 'a move stops these'],
+  ['a read replica', replicated('api'), 'a move stops these'],
+  ['Aurora', aurora('api'), 'readiness checks these'],
+])('with %s, the functions are drafted', async (_, data, comment) => {
+  const { services, text } = await draftServices(...api(), ...data, ...inBoth((region) => served(region, 'read')));
+  expect(services).toEqual(ONLY_READ);
+  expect(text).toContain(`kind: lambda # ${comment}`);
+});
+
+test('beside Aurora, only a function that has other users is left out', async () => {
+  const { services, notes } = await draftServices(
+    ...api(),
+    ...aurora('api'),
+    ...inBoth((region) => served(region, 'read')),
+    ...served(HOME, 'write'),
+    permit(HOME, 'write', { principal: 's3.amazonaws.com' }),
+    ...served(HOME, 'shared'),
+    integration(HOME, 'shared', 'stranger'),
+  );
+  expect(services).toEqual(WITH_WRITE);
+  expect(notes).toContain(`Muster does not check shared in ${HOME}: a stop would also cut off other users`);
+  expect(notes).not.toContain('can lose writes');
+});
+
+const permitRule = (region: string, name: string, rule: object): Part[] => [
+  ['aws_cloudwatch_event_rule', { region, name: 'tick', ...rule }],
+  permit(region, name, { principal: 'events.amazonaws.com', source_arn: arn('events', region, 'rule/tick') }),
+];
+
+test.each<[string, (region: string) => Part[]]>([
+  [
+    'provisioned concurrency',
+    (region) => [['aws_lambda_provisioned_concurrency_config', { region, function_name: 'read', qualifier: 'live' }]],
+  ],
+  ['a warm-up ping', (region) => permitRule(region, 'read', { schedule_expression: 'rate(5 minutes)' })],
+  [
+    'a mapping that the move switches',
+    (region) => [
+      [
+        'aws_lambda_event_source_mapping',
+        {
+          uuid: `0000000${region === HOME ? 1 : 2}-0000-4000-8000-000000000000`,
+          function_arn: arn('lambda', region, 'function:read:live'),
+          event_source_arn: arn('sqs', region, 'jobs'),
+        },
+      ],
+    ],
+  ],
+])('%s is no obstacle', async (_, build) => {
+  expect((await draftServices(...BASE, ...inBoth(build))).services).toEqual(ONLY_READ);
+});
+
+const behindBalancer = (region: string, name: string, host: string): Part[] => {
+  const groupArn = elb(region, `targetgroup/${name}/1`);
+  const rule = { action: [{ target_group_arn: groupArn }], condition: [{ host_header: [{ values: [host] }] }] };
+  return [
+    lambda(region, name),
+    permit(region, name, { principal: 'elasticloadbalancing.amazonaws.com' }),
+    ['aws_lb_target_group', { arn: groupArn, name, target_type: 'lambda' }],
+    ['aws_lb_listener_rule', { region, listener_arn: elb(region, 'listener/app/api/1/1'), ...rule }],
+    [
+      'aws_lb_target_group_attachment',
+      { region, target_group_arn: groupArn, target_id: arn('lambda', region, `function:${name}:live`) },
+    ],
+  ];
+};
+
+test('the functions behind a load balancer are drafted, but not those of another site', async () => {
+  const { services } = await draftServices(
+    TABLE,
+    aliasRecord('api.desk.example', getBalancerHost(HOME, 'api')),
+    ...inBoth((region) => [
+      balancer(region, 'api', false),
+      ...behindBalancer(region, 'read', '*.desk.example'),
+      ...behindBalancer(region, 'blog', 'blog.other.example'),
+    ]),
+  );
+  expect(services).toEqual(ONLY_READ);
+});
+
+test.each<[string, readonly Part[], string, boolean]>([
+  ['a replica’s source', replicated('api'), endpoint('api'), true],
+  ['a stranger’s database', replicated('api'), endpoint('other'), false],
+  ['Aurora', aurora('api'), endpoint('api', HOME, 'cluster-'), false],
+])('a workflow’s task that names %s is drafted only if it could lose writes', async (_, data, DB_HOST, isDrafted) => {
+  const definition = JSON.stringify({ Resource: arn('lambda', HOME, 'function:write:live') });
+  const { services } = await draftServices(
+    ...api(),
+    ...data,
+    ...inBoth((region) => served(region, 'read')),
+    lambda(HOME, 'write', { environment: [{ variables: { DB_HOST } }] }),
+    ['aws_sfn_state_machine', { region: HOME, name: 'settling', definition }],
+  );
+  expect(services).toEqual(isDrafted ? WITH_WRITE : ONLY_READ);
 });
 
 test('with routing rules, the mappings do not show all functions', async () => {
@@ -106,9 +207,9 @@ const OBSTACLES: Readonly<Record<string, (region: string) => readonly Part[]>> =
     ['aws_lambda_event_source_mapping', { function_arn: arn('lambda', region, 'function:write:live'), enabled: false }],
   ],
   'the Terraform state does not define it': (region) => [integration(region, 'write')],
-  'Lambda refuses to stop a function with provisioned concurrency': (region) => [
+  'events.amazonaws.com may call it too': (region) => [
     ...served(region, 'write'),
-    ['aws_lambda_provisioned_concurrency_config', { region, function_name: 'write', qualifier: 'live' }],
+    ...permitRule(region, 'write', { event_pattern: '{"source":["orders"]}' }),
   ],
   'it is stopped now': (region) => served(region, 'write', { reserved_concurrent_executions: 0 }),
 };

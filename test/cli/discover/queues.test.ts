@@ -1,4 +1,4 @@
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toDiscoveredSubject } from '../../../cli/audit/sources.ts';
 import { addDetails } from '../../../cli/discover/account/read-details.ts';
 import { AccountReader } from '../../../cli/discover/account/reader.ts';
@@ -25,7 +25,7 @@ function appWith(queues: Readonly<Record<string, readonly [string, string]>>): P
   return app(toVariables(HOME, 0), toVariables(STANDBY, 1));
 }
 
-const mapping = (name: string, queue: string): Part[] =>
+const mapping = (name: string, queue: string, isOnInBoth = false): Part[] =>
   inBoth((region) => [
     [
       'aws_lambda_event_source_mapping',
@@ -33,7 +33,7 @@ const mapping = (name: string, queue: string): Part[] =>
         uuid: `0000000${region === HOME ? 1 : 2}-0000-4000-8000-000000000000`,
         function_arn: arn('lambda', region, `function:${name}`),
         event_source_arn: arn('sqs', region, `${queue}-${region}`),
-        enabled: region === HOME,
+        enabled: isOnInBoth || region === HOME,
       },
     ],
   ]);
@@ -47,7 +47,7 @@ async function draftQueues(...parts: readonly Part[]) {
     name,
     queues.map((one) => `${one.home}>${one.standby}`),
   ]);
-  return { text, queues: Object.fromEntries(entries) };
+  return { text, queues: Object.fromEntries(entries), workerCount: found.drafts[0]?.workers.length };
 }
 
 test.each<[string, Parameters<typeof appWith>[0], readonly string[]]>([
@@ -58,6 +58,21 @@ test.each<[string, Parameters<typeof appWith>[0], readonly string[]]>([
   ['a list in another order', { ALL: ['a,b', 'b,a'] }, ['a>a', 'b>b']],
   ['a list with other names', { ALL: ['a1,b1', 'a2,b2'] }, ['a1>a2', 'b1>b2']],
   ['lists of different lengths', { ALL: ['a1,b1', 'b2'] }, []],
+  [
+    'regional names in another order',
+    { JOBS: ['mail-euw1,orders-euw1', 'orders-euc1,mail-euc1'] },
+    ['mail-euw1>mail-euc1', 'orders-euw1>orders-euc1'],
+  ],
+  [
+    'regional names, of which the standby lacks one',
+    { JOBS: ['mail-euw1,orders-euw1', 'orders-euc1'] },
+    ['orders-euw1>orders-euc1'],
+  ],
+  [
+    'regional names in the same order',
+    { JOBS: ['mail-euw1,orders-euw1', 'mail-euc1,orders-euc1'] },
+    ['mail-euw1>mail-euc1', 'orders-euw1>orders-euc1'],
+  ],
   ['a queue in home only', { JOBS: ['jobs', ''] }, []],
   ['dead-letter queues', { DLQ_URL: ['failed', 'failed'], OTHER: ['jobs-dead-letter', 'jobs-dead-letter'] }, []],
 ])('variables with %s', async (_, variables, pairs) => {
@@ -94,6 +109,59 @@ test('a mapping’s sources are a pair, which is no longer said to stay behind',
   expect(text).toContain(`- { home: jobs-${HOME}, standby: jobs-${STANDBY} }`);
   expect(text).toContain(`does not move the SQS queues other in ${HOME}, other in ${STANDBY}:`);
 });
+
+const toPolicy = (source: string): string => JSON.stringify({ Condition: { ArnLike: { 'aws:SourceArn': source } } });
+const getBucket = (region: string): string => `files-${region}`;
+
+const SOURCES: Readonly<Record<string, readonly [(region: string) => string, boolean]>> = {
+  'a topic in each region': [(region) => arn('sns', region, 'mail'), true],
+  'one topic': [() => arn('sns', HOME, 'mail'), false],
+  'a replicated bucket': [(region) => `arn:aws:s3:::${getBucket(region)}`, false],
+};
+
+describe.each(Object.entries(SOURCES))(
+  'a consumer that is on in both regions, and is fed by %s',
+  (_, [getSource, moves]) => {
+    const parts = [
+      ...app(),
+      ...mapping('mail', 'jobs', true),
+      ...inBoth((region): Part[] => [['aws_s3_bucket', { region, bucket: getBucket(region) }]]),
+      [
+        'aws_s3_bucket_replication_configuration',
+        {
+          region: HOME,
+          bucket: getBucket(HOME),
+          rule: [{ status: 'Enabled', destination: [{ bucket: `arn:aws:s3:::${getBucket(STANDBY)}` }] }],
+        },
+      ] satisfies Part,
+    ];
+    const expected = moves
+      ? { workerCount: 1, queues: { app: [`jobs-${HOME}>jobs-${STANDBY}`] } }
+      : { workerCount: 0, queues: { app: [] } };
+
+    test.each(['aws_sqs_queue', 'aws_sqs_queue_policy'])(
+      `is ${moves ? 'drafted' : 'left alone'} by %s`,
+      async (type) => {
+        const policies = inBoth((region): Part[] => {
+          const name = `jobs-${region}`;
+          return [[type, { region, name, queue_url: url(region, name), policy: toPolicy(getSource(region)) }]];
+        });
+        expect(await draftQueues(...parts, ...policies)).toMatchObject(expected);
+      },
+    );
+
+    test(`is ${moves ? 'drafted' : 'left alone'} by the account’s policies`, async () => {
+      fakeAws({
+        GetQueueUrl: ({ QueueName }: { QueueName: string }) => ({ QueueUrl: QueueName }),
+        GetQueueAttributes: ({ QueueUrl }: { QueueUrl: string }) => ({
+          Attributes: { Policy: toPolicy(getSource(QueueUrl.replace('jobs-', ''))) },
+        }),
+      });
+      const [draft] = draftApplications(await addDetails((await discover(...parts)).inventory, new AccountReader()));
+      expect([draft?.workers.length, draft?.queues?.length]).toEqual(moves ? [1, 1] : [0, 0]);
+    });
+  },
+);
 
 const REDRIVE = JSON.stringify({ deadLetterTargetArn: arn('sqs', HOME, 'failed'), maxReceiveCount: 3 });
 const WITH_FAILED = appWith({ JOBS: ['jobs', 'jobs'], FAILED: ['failed', 'failed'], GONE: ['gone', 'gone'] });

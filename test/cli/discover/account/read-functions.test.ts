@@ -4,7 +4,7 @@ import { AccountReader } from '../../../../cli/discover/account/reader.ts';
 import { draftApplications } from '../../../../cli/discover/draft.ts';
 import { clientError, type FakeAwsAnswer, type FakeAwsCall, fakeAws } from '../../../lambdas/aws.ts';
 import { arn, aurora, HOME, type Part } from '../../terraform-shapes.ts';
-import { api, discover, TABLE } from '../accounts.ts';
+import { api, discover, endpoint, replicated, TABLE } from '../accounts.ts';
 
 // The reader's pauses follow the fake clock.
 vi.mock('node:timers/promises', () => ({
@@ -53,7 +53,6 @@ async function read(policies: Policies, answers: Record<string, FakeAwsAnswer> =
       return Statement ? { Policy: JSON.stringify({ Statement }) } : clientError('ResourceNotFoundException');
     },
     GetFunctionConcurrency: {},
-    ListProvisionedConcurrencyConfigs: { ProvisionedConcurrencyConfigs: [] },
     ...answers,
   };
   const addTiming = (answer: FakeAwsAnswer) => (input: never, call: FakeAwsCall) => {
@@ -100,12 +99,9 @@ test.each<[string, Policies]>([
   expect(notes).toMatch(new RegExp(`write in ${HOME}.*${reason}`));
 });
 
-test('a reservation is drafted, and provisioned concurrency is named', async () => {
+test('a reservation is drafted', async () => {
   const reserved = await read({ write: [OWN] }, { GetFunctionConcurrency: { ReservedConcurrentExecutions: 7 } });
   expect(reserved.draft?.functions?.home).toMatchObject([{ concurrency: { reserved: 7 } }]);
-
-  const ListProvisionedConcurrencyConfigs = { ProvisionedConcurrencyConfigs: [{ Status: 'READY' }] };
-  expect((await read({ write: [OWN] }, { ListProvisionedConcurrencyConfigs })).notes).toContain('provisioned');
 });
 
 const UNRELATED = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`other${index}`, undefined]));
@@ -116,7 +112,6 @@ test.each<[string, FakeAwsAnswer]>([
     clientError('AccessDeniedException'),
   ]),
   ['GetFunctionConcurrency', clientError('TooManyRequestsException')],
-  ['ListProvisionedConcurrencyConfigs', clientError('TooManyRequestsException')],
   ['GetApiMappings', {}],
   ['ListFunctions', {}],
   ['GetPolicy', { Policy: '{' }],
@@ -146,6 +141,24 @@ test('300 unrelated functions take 26 s, within Lambda’s 15 calls a second for
   expect(Math.max(...counts)).toBeLessThanOrEqual(15);
 });
 
-test('an API on Aurora costs no read', async () => {
-  expect((await read({ write: [OWN] }, {}, aurora('api'))).times).toEqual([]);
+test('an API on Aurora gets its functions, and costs no read of workflows', async () => {
+  const { names, times } = await read({ write: [OWN] }, {}, aurora('api'));
+  expect(names).toEqual(['write']);
+  expect(times.map(({ call }) => call.name)).not.toContain('ListStateMachines');
+});
+
+test('a task that reaches a replica’s source through a proxy is drafted, also beside an unreadable workflow', async () => {
+  const Environment = { Variables: { DB_URL: `postgres://app:hush@${endpoint('pool', HOME, 'proxy-')}/orders` } };
+  const answers = {
+    ListFunctions: { Functions: [{ FunctionName: 'write' }, { FunctionName: 'settle', Environment }] },
+    ListStateMachines: { stateMachines: ['locked', 'settling'].map((name) => ({ name, stateMachineArn: name })) },
+    DescribeStateMachine: ({ stateMachineArn }: Policies) =>
+      stateMachineArn === 'locked'
+        ? clientError('AccessDeniedException')
+        : { definition: '{"FunctionName": "settle"}' },
+    DescribeDBProxyTargets: { Targets: [{ RdsResourceId: 'api' }] },
+  };
+  const { names, result } = await read({ write: [OWN] }, answers, replicated('api'));
+  expect(names).toEqual(['write', 'settle']);
+  expect(JSON.stringify(result)).not.toContain('hush');
 });
