@@ -6,8 +6,8 @@ import type { ServiceOfKind } from '../rules.ts';
 
 const DAY_S = 86_400;
 const EVENT_HISTORY_DAYS = 14;
-/** The schedules of two regions tick at different instants, and are deployed one after the other. */
-const CLOCK_TOLERANCE = 0.005;
+/** The schedules of two regions tick at different instants, so the same day may have one tick more in either. */
+const TICK_TOLERANCE = 1;
 
 const MappingsResponse = listSchema(
   'EventSourceMappings',
@@ -74,10 +74,15 @@ export async function readDailyValues(
   return functions.map((_, index) => results.flatMap(({ Id, Values }) => (Id === `f${index}` ? Values : [])));
 }
 
-const countAsyncEvents = async (context: CheckContext, service: ServiceOfKind<'lambda'>, side: Side) =>
-  (await readDailyValues(context, service, side, ['AsyncEventsReceived', 'Sum'])).map(sum);
-
-const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
+/**
+ * Returns how many of a function's daily events the other region gets too: its most on a day on which a function there
+ * got as many. Single days count, because an outage or a later deployment costs one region some ticks.
+ */
+function countSharedEvents(days: readonly number[], others: readonly (readonly number[])[]): number {
+  const isShared = (count: number, day: number): boolean =>
+    others.some((other) => other[day] !== undefined && Math.abs(other[day] - count) <= TICK_TOLERANCE);
+  return Math.max(0, ...days.filter((count, day) => count > TICK_TOLERANCE && isShared(count, day)));
+}
 
 /**
  * Finds the functions that get asynchronous events, which Lambda does not retry at a reserved concurrency of 0 (Lambda
@@ -90,18 +95,22 @@ export async function checkAsyncEvents(
   side: Side,
 ): Promise<readonly CheckOutcome[]> {
   const { app } = context;
-  const counts = await countAsyncEvents(context, service, side);
-  if (sum(counts) === 0) return [];
-  const twinCount = sum(await countAsyncEvents(context, service, getOtherSide(side)));
-  if (sum(counts) <= twinCount * (1 + CLOCK_TOLERANCE)) return [];
+  const readEvents = (ofSide: Side) => readDailyValues(context, service, ofSide, ['AsyncEventsReceived', 'Sum']);
+  const events = await readEvents(side);
+  if (events.flat().every((count) => count === 0)) return [];
 
+  const others = await readEvents(getOtherSide(side));
+  const hasOwnEvents = (days: readonly number[] = []): boolean => {
+    const sharedCount = countSharedEvents(days, others);
+    return Math.max(0, ...days) > (sharedCount === 0 ? 0 : sharedCount + TICK_TOLERANCE);
+  };
   return service[side].functions
-    .filter((_, index) => (counts[index] ?? 0) > 0)
+    .filter((_, index) => hasOwnEvents(events[index]))
     .map((name) =>
       fail(
         `events ${name} in ${app[side]}`,
         `${name} in ${app[side]} got asynchronous events in the last ${EVENT_HISTORY_DAYS} days. Lambda drops those while Muster stops the function`,
-        `give those events a function of their own, or remove ${name} from the service ${service.name}`,
+        `give those events a function of their own. If they only keep it warm, send them in both regions. Or remove ${name} from the service ${service.name}`,
       ),
     );
 }
