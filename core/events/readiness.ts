@@ -6,7 +6,7 @@ import { PARTIAL_CHECK_IDS, PROTECTION_CHECK_IDS, type ReadinessCheckId } from '
 import type { ReadinessVerdict } from '../base/verdicts.ts';
 import type { RecordedVoters } from '../base/voters.ts';
 import type { LockoutRisk } from '../checks/check.ts';
-import { isArmingFinding } from '../checks/finding-ids.ts';
+import { isArmingFinding, isFindingOfKind } from '../checks/finding-ids.ts';
 import type { DrillResults, StandbyHealth } from './standby-evidence.ts';
 
 /** A problem that the readiness checks found in one application. */
@@ -169,8 +169,10 @@ export function toReadinessNotice(
   lookedAt: string | null,
   drillFailures: readonly string[] = [],
 ): ReadinessNotice {
+  const isStatedByPlan = (one: ReadinessFinding): boolean =>
+    CHECKS_OF_PLANS.includes(one.checks.join()) || isFindingOfKind(one, 'unsafe-move');
   const findings = listStandbyFindings(state).map(
-    (one): ReadinessFinding => (CHECKS_OF_PLANS.includes(one.checks.join()) ? { ...one, verdict: 'warn' } : one),
+    (one): ReadinessFinding => (isStatedByPlan(one) ? { ...one, verdict: 'warn' } : one),
   );
 
   // Short views show only the first failure, so those of some requests come last.

@@ -36,6 +36,7 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
   const [unmovable] = listUnmovableFindings(findings);
   const delegation = findings.find((finding) => isFindingOfKind(finding, 'delegation'));
   const replayingWorkers = listReplayingWorkers(findings);
+  const workflows = listFindingSubjects(findings, 'workflow').map((name) => name.trim());
   const leftBehind = findings.flatMap((one) => one.leftBehind ?? []);
   const [uncopiedDatabase] = listFindingSubjects(findings, 'home-database');
   const stoppedWorkers = listFindingSubjects(findings, 'worker-off');
@@ -50,6 +51,7 @@ export async function readEarlierEvidence(ledger: Ledger, application: string): 
     ...(unlistedQueues.length > 0 && { unlistedQueues }),
     ...(uncopiedDatabase && { uncopiedDatabase }),
     ...(stoppedWorkers.length > 0 && { stoppedWorkers }),
+    ...(workflows.length > 0 && { workflows }),
     ...(leftBehind.length > 0 && { leftBehind }),
     placements: recentRecords.map(({ placement }) => placement),
     ...(readinessResult.ok &&

@@ -5,6 +5,7 @@ import { findAcceptName } from '../../core/checks/finding-ids.ts';
 import { formatReplayWarning, isGlobalTableStream, listPossibleReplayers } from '../../core/data/streams.ts';
 import type { EarlierEvidence } from '../../core/plan/assessment/assessment.ts';
 import { describeStandbyJobs, listIdleQueues } from '../../core/plan/standby-jobs.ts';
+import { isListedSince } from '../../core/plan/unlisted-work.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { createClientConfig } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
@@ -55,6 +56,7 @@ async function findUnsafeMove(
   const { accept = [], leaveOut = [] } = app.readiness ?? {};
   const finding = unsafeFindings.find(
     (one) =>
+      !isListedSince(one, app) &&
       accept.every(({ name }) => name !== findAcceptName(one)) &&
       leaveOut.every(({ check }) => !one.checks.includes(check)),
   );

@@ -33,7 +33,7 @@ function createWordKey(names: Pair<readonly string[]>, wordLength: number): GetK
 }
 
 /** Returns the standby's function for each of home's whose name leaves no doubt. It reads nothing, so home may be lost. */
-function pairNames(names: Pair<readonly string[]>): ReadonlyMap<string, string> {
+export function pairNames(names: Pair<readonly string[]>): ReadonlyMap<string, string> {
   const pairs = new Map<string, string>();
   const getWholeName: GetKey = (name) => name.replace(REGION_PATTERN, '');
 

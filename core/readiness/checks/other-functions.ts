@@ -1,185 +1,248 @@
 import * as v from 'valibot';
-import { listHostNames } from '../../aws/data-endpoints.ts';
-import { areFedAlike } from '../../aws/queues.ts';
-import { callsFunction, isTeamWorkflow } from '../../aws/workflows.ts';
+import { callsFunction, isTeamWorkflow, writesTable } from '../../aws/workflows.ts';
+import type { WorkerConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
-import { MAX_LEFT_SERVICES, toLeftService, toLeftWorkflow } from '../../base/left-behind.ts';
+import { MAX_LEFT_SERVICES, toLeftService } from '../../base/left-behind.ts';
 import { NAME_PREFIX } from '../../base/names.ts';
 import { SIDES, type Side } from '../../base/side.ts';
 import {
+  addPlace,
   type CheckContext,
   type CheckOutcome,
-  checkEach,
-  fail,
   findAccepted,
   ignoreAbsent,
-  PASS,
+  isReadError,
+  markNotChecked,
   type ReadinessCheck,
+  skip,
+  toIsolatedReader,
   warn,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
-import { checkOptionalPart } from '../../checks/optional.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
 import { readMappings } from '../../compute/lambda/callers.ts';
 import { readFunctions } from '../../compute/lambda/settings.ts';
 import { listServicesOfKind } from '../../compute/rules.ts';
+import { listTeamFunctions } from '../../config/team-functions.ts';
 import { doesSwitchoverNeedStop } from '../../data/kinds.ts';
-import { listMappings } from '../../data/streams.ts';
-import { lacksServices, mayRunOnLambda } from '../../plan/capacity/without-services.ts';
-import { listGuardedTables } from '../../plan/one-writer.ts';
-import { findDatabase, HOST_PATTERN, isMovedBy } from './database-hosts.ts';
-import { readSourcePolicy } from './streams.ts';
+import { lacksServices } from '../../plan/capacity/without-services.ts';
+import { CONSUMER_PREFIX, listSolvedIdPrefixes, searchesForFunctions, TASK_PREFIX } from '../../plan/unlisted-work.ts';
+import { type DataUser, readDataUse, readGuardedTables } from './data-users.ts';
+import { checkConsumer, readUnlistedConsumers } from './unlisted-consumers.ts';
+import { failIfMoved } from './unnamed-stop.ts';
 
 const WorkflowsResponse = listSchema('stateMachines', v.object({ name: v.string(), stateMachineArn: v.string() }));
+const WorkflowResponse = v.object({ name: v.string(), definition: v.string() });
+const TargetSchema = v.object({ Arn: v.string() });
 
-/** A function that names the application's data at home, and that muster.yaml neither stops nor switches. */
-interface OtherFunction {
-  readonly name: string;
-  /** True if that data takes its writes after a move. Aurora refuses them. */
-  readonly staysWriting: boolean;
+const WORKFLOW_PREFIX = formatFindingId({ kind: 'workflow', subject: '' });
+const ID_PREFIXES = [CONSUMER_PREFIX, TASK_PREFIX, WORKFLOW_PREFIX, 'other-function '];
+
+/** The variables in which the CDK's provider of a custom resource names the team's handlers. */
+const CDK_HANDLER_PATTERN = /^USER_(ON_EVENT|IS_COMPLETE)_FUNCTION_ARN$/;
+/** AWS's templates of a function that rotates a secret all have this variable. */
+const ROTATION_VARIABLE = 'SECRETS_MANAGER_ENDPOINT';
+
+type Workflow = v.InferOutput<typeof WorkflowResponse>;
+
+interface Search extends CheckContext {
+  /** Returns nothing if a read fails, and notes that. A stranger's function or workflow must not hide the others. */
+  readonly readIfPossible: <T>(subject: string, pending: Promise<readonly T[]>) => Promise<readonly T[]>;
 }
 
-/** Returns whether a variable names the application's database at home. */
-async function namesHomeDatabase(context: CheckContext, value: string): Promise<boolean> {
-  const match = listHostNames(value)
-    .map((host) => HOST_PATTERN.exec(host))
-    .find((one) => one?.[3] === context.app.home);
-  const database = match && (await ignoreAbsent(findDatabase(context, match, 'home')));
-  return !!database && database !== 'read-only' && isMovedBy(context.app, database);
-}
+const getFunctionName = (arn: string): string => arn.split(':')[6] ?? '';
 
-/** Returns the functions of one region that name the application's data at home, and whether muster.yaml has them. */
-async function listDataUsers(context: CheckContext, side: Side) {
-  const { app, fleet } = context;
-  const apps = [app, ...Object.values(fleet)];
-  const uuids = apps.flatMap(listMappings).map(({ home }) => home.uuid);
-  const mappings = side === 'home' ? await readMappings(context, side) : [];
-  const listed = [
-    ...apps.flatMap((one) => listServicesOfKind(one, 'lambda')).flatMap((service) => service[side].functions),
-    ...mappings.flatMap(({ UUID, name }) => (uuids.includes(UUID) ? name : [])),
-  ];
-  const tables = side === 'home' ? listGuardedTables(app) : [];
+/** Returns the functions of a region that name the application's data, and the region's helpers. */
+async function readRegion(search: Search, side: Side, tables: readonly string[]) {
+  const region = search.app[side];
+  const all = await search.readIfPossible(`the other functions in ${region}`, readFunctions(search, side));
+  const pending = all
+    .filter(({ name }) => !name.startsWith(`${NAME_PREFIX}-`))
+    .map((one) => search.readIfPossible(`the databases of functions in ${region}`, readDataUse(search, one, tables)));
 
-  const users: (OtherFunction & { readonly isListed: boolean })[] = [];
-  for (const { name, environment } of await readFunctions(context, side)) {
-    if (name.startsWith(`${NAME_PREFIX}-`)) continue;
-    const values = environment.map(({ value }) => value);
-    const namesTable = tables.some((table) => values.some((one) => one === table || one.endsWith(`:table/${table}`)));
-    const namesDatabase = (await Promise.all(values.map((one) => namesHomeDatabase(context, one)))).includes(true);
-    if (!namesTable && !namesDatabase) continue;
-    users.push({ name, isListed: listed.includes(name), staysWriting: namesTable || doesSwitchoverNeedStop(app) });
-  }
-  return users;
-}
-
-/** Returns `own` if the function reads a queue whose jobs exist only at home, and `copies` if the standby gets them too. */
-async function findQueueUse(context: CheckContext, name: string): Promise<'own' | 'copies' | undefined> {
-  const listPolicies = async (side: Side, functionName?: string) => {
-    const consumers = (await readMappings(context, side)).filter(
-      (one) =>
-        (functionName ?? one.name) === one.name && one.State === 'Enabled' && one.EventSourceArn?.includes(':sqs:'),
-    );
-    return Promise.all(consumers.map(({ EventSourceArn }) => readSourcePolicy(context, side, EventSourceArn)));
-  };
-  const policies = servesBoth(context.app) ? [] : await listPolicies('home', name);
-  if (policies.length === 0) return undefined;
-
-  const twins = policies.includes(undefined) ? [] : await listPolicies('standby');
-  return policies.every((policy) => twins.some((twin) => areFedAlike(context.app, [policy, twin]))) ? 'copies' : 'own';
-}
-
-async function readWorkflows({ app: { home: region }, read }: CheckContext) {
-  const all = await read({ action: 'states:ListStateMachines', region, input: {}, schema: WorkflowsResponse });
-  const schema = v.object({ name: v.string(), definition: v.string() });
-  return Promise.all(
-    all
-      .filter(isTeamWorkflow)
-      .map(({ stateMachineArn }) =>
-        read({ action: 'states:DescribeStateMachine', region, input: { stateMachineArn }, schema }),
-      ),
+  // These run only for a deployment or a rotation, and make no write of a user.
+  const helpers = all.flatMap(({ name: own, environment }) =>
+    environment.flatMap(({ name, value }) => {
+      if (name === ROTATION_VARIABLE) return own;
+      return CDK_HANDLER_PATTERN.test(name) ? getFunctionName(value) : [];
+    }),
   );
+  return { users: (await Promise.all(pending)).flat(), helpers };
 }
 
-const formatUnsafeId = (name: string): string => formatFindingId({ kind: 'unsafe-move', subject: `function ${name} ` });
-
-function judge({ app }: CheckContext, name: string, finding: CheckOutcome & { readonly id?: string }): CheckOutcome {
-  return findAccepted(app, name, finding.id ?? '') ?? finding;
+/** Returns the functions of a region that an application of this account stops, or that Muster calls for it. */
+function listNamedFunctions({ app, fleet }: CheckContext, region: string): readonly string[] {
+  const apps = [app, ...Object.values(fleet)].filter(({ account }) => account?.id === app.account?.id);
+  return apps.flatMap((one) => [
+    ...SIDES.filter((side) => one[side] === region).flatMap((side) =>
+      listServicesOfKind(one, 'lambda').flatMap((service) => service[side].functions),
+    ),
+    ...listTeamFunctions(one).map(({ name }) => name),
+  ]);
 }
 
-/** A queue's consumer and a workflow outlast the users' last request. Of other functions, Muster knows only the variables. */
-async function checkHome(context: CheckContext): Promise<readonly CheckOutcome[]> {
-  const { app, appName } = context;
-  const users = await listDataUsers(context, 'home');
-  const workflows = users.length === 0 ? [] : await readWorkflows(context);
-  const warnOfLeft = (name: string, what: string, fix: string, leftBehind = toLeftService(name)): CheckOutcome => ({
-    verdict: 'warn',
-    id: `other-function home ${name} `,
-    what,
-    fix: `${fix}. Or add ${name} to readiness.accept`,
-    leftBehind,
+/** Returns the functions that a worker calls at home, which a move therefore quiets. */
+async function readWorkerTargets(context: CheckContext, worker: WorkerConfig): Promise<readonly string[]> {
+  const { app, read } = context;
+  const region = app.home;
+  if (worker.kind === 'event-source-mapping')
+    return (await readMappings(context, 'home')).flatMap(({ UUID, name }) => (UUID === worker.home.uuid ? name : []));
+
+  if (worker.kind === 'schedule') {
+    const input = { Name: worker.home.name, GroupName: worker.home.group };
+    const schema = v.object({ Target: TargetSchema });
+    return [getFunctionName((await read({ action: 'scheduler:GetSchedule', region, input, schema })).Target.Arn)];
+  }
+
+  const input = { Rule: worker.home.name, EventBusName: worker.home.bus };
+  const schema = listSchema('Targets', TargetSchema);
+  const targets = await read({ action: 'events:ListTargetsByRule', region, input, schema });
+  return targets.map(({ Arn }) => getFunctionName(Arn));
+}
+
+async function readWorkflows({ app: { home: region }, read, readIfPossible }: Search): Promise<readonly Workflow[]> {
+  const subject = `the workflows in ${region}`;
+  const list = read({ action: 'states:ListStateMachines', region, input: {}, schema: WorkflowsResponse });
+  const pending = (await readIfPossible(subject, list)).filter(isTeamWorkflow).map(({ stateMachineArn }) => {
+    const input = { stateMachineArn };
+    const one = ignoreAbsent(read({ action: 'states:DescribeStateMachine', region, input, schema: WorkflowResponse }));
+    return readIfPossible(
+      subject,
+      one.then((workflow) => (workflow ? [workflow] : [])),
+    );
   });
+  return (await Promise.all(pending)).flat();
+}
 
-  const outcomes: CheckOutcome[] = [];
-  for (const { name, staysWriting } of users.filter(({ isListed }) => !isListed)) {
-    const queueUse = await findQueueUse(context, name);
+function warnUnlessAccepted({ app }: CheckContext, name: string, idPrefix: string, what: string, fix: string) {
+  const id = `${idPrefix}${name} `;
+  return findAccepted(app, name, id) ?? warn(id, what, `${fix}. Or add ${name} to readiness.accept`);
+}
+
+/** A replica's source still takes writes after a move, and they are lost. */
+function checkTask(context: CheckContext, name: string, workflow: Workflow): CheckOutcome {
+  const id = `${TASK_PREFIX}${name} `;
+  const what = `after a move, the workflow ${workflow.name} would let ${name} write to the old database, and lose that`;
+  const fix = `add ${name} to a service of the kind lambda, so that such an execution fails instead. If it only reads, add ${name} to readiness.accept`;
+  return findAccepted(context.app, name, id) ?? failIfMoved(context)(id, what, fix);
+}
+
+/** It only warns, because Muster does not know whether anything calls the function after users have left. */
+function checkStray(context: CheckContext, name: string): CheckOutcome {
+  const what = `the function ${name} in ${context.app.home} uses the data of ${context.appName}, and a move does not stop it`;
+  const fix =
+    'if requests call it, add it to a service of the kind lambda. If a schedule does, add that to workers. If events do, put a queue between them';
+  const outcome = warnUnlessAccepted(context, name, 'other-function home ', what, fix);
+  return outcome.verdict === 'pass' ? outcome : { ...outcome, leftBehind: toLeftService(name) };
+}
+
+function checkWorkflow(context: CheckContext, name: string, goesOnWriting: boolean): CheckOutcome {
+  const { home, standby } = context.app;
+  const what = `a move leaves the running executions of the workflow ${name} in ${home}, where they ${goesOnWriting ? 'go on writing' : 'can fail'}`;
+  const fix = goesOnWriting ? 'move while none runs' : `after a move, start the failed ones again in ${standby}`;
+  return warnUnlessAccepted(context, name, WORKFLOW_PREFIX, what, fix);
+}
+
+/** A queue's consumer and a workflow outlast the users' last request. */
+async function checkHome(
+  search: Search,
+  { users, helpers }: Awaited<ReturnType<typeof readRegion>>,
+  standbyUsers: readonly DataUser[],
+  tables: readonly string[],
+): Promise<readonly CheckOutcome[]> {
+  const { app, readIfPossible } = search;
+  const hasReplica = doesSwitchoverNeedStop(app);
+  // Without a service, the check `fence` speaks for a replica's home.
+  if (hasReplica && lacksServices(app)) return [];
+
+  const toNames = (all: readonly DataUser[]): readonly string[] => all.map(({ name }) => name);
+  const homeUsers = users.filter(({ namesTable, databaseSides }) => namesTable || databaseSides.includes('home'));
+  const [home, standby, workflows] = await Promise.all([
+    readUnlistedConsumers(search, 'home', toNames(homeUsers)),
+    readUnlistedConsumers(search, 'standby', toNames(standbyUsers)),
+    homeUsers.length + tables.length === 0 ? [] : readWorkflows(search),
+  ]);
+  // If both regions serve, each needs its own consumer.
+  const consumers = servesBoth(app) ? [] : home.filter(({ isEnabled }) => isEnabled);
+  const ofConsumers = consumers.map((one) =>
+    readIfPossible(`the queue ${one.queue.name}`, checkConsumer(search, one, { home, standby })),
+  );
+
+  // Aurora refuses the writes of a region that a move has left. A table and a replica's source take them.
+  const named = listNamedFunctions(search, app.home);
+  const writers = homeUsers.filter(({ name, namesTable }) => (namesTable || hasReplica) && !named.includes(name));
+  const ofWriters = writers.map(async ({ name, databaseSides }) => {
     const workflow = workflows.find(({ definition }) => callsFunction(definition, name));
-    const unlessReader = `If it only reads, add ${name} to readiness.accept`;
-    if (queueUse === 'own') {
-      const what = `a move would leave ${name} running its queue’s jobs on the old data in ${app.home}`;
-      const fix = `add its mapping to workers, and its queue to queues, as \`muster discover\` drafts them. ${unlessReader}`;
-      outcomes.push(judge(context, name, fail(formatUnsafeId(name), what, fix)));
-    } else if (workflow !== undefined && doesSwitchoverNeedStop(app)) {
-      const what = `after a move, the workflow ${workflow.name} would let ${name} write to the old database, and lose that`;
-      const fix = `add ${name} to a service of the kind lambda, so that such an execution fails instead. ${unlessReader}`;
-      outcomes.push(judge(context, name, fail(formatUnsafeId(name), what, fix)));
-    } else if (staysWriting && queueUse === undefined && workflow === undefined) {
-      const what = `the function ${name} in ${app.home} uses the data of ${appName}, and a move does not stop it`;
-      const fix = 'if requests call it, add it to a service of the kind lambda. If events do, put a queue between them';
-      outcomes.push(judge(context, name, warnOfLeft(name, what, fix)));
-    }
-  }
+    if (workflow !== undefined) return hasReplica && databaseSides.length > 0 ? checkTask(search, name, workflow) : [];
+    if (helpers.includes(name) || home.some((one) => one.name === name)) return [];
 
-  for (const { name, definition } of workflows) {
-    const tasks = users.filter((user) => callsFunction(definition, user.name));
-    if (tasks.length === 0) continue;
-    const mayWrite = tasks.some(({ isListed, staysWriting }) => staysWriting && !isListed);
-    const what = `a move leaves the running executions of ${name} in ${app.home}, where they ${mayWrite ? 'go on writing' : 'can fail'}`;
-    const fix = mayWrite ? 'move while none runs' : `after a move, start the failed ones again in ${app.standby}`;
-    outcomes.push(judge(context, name, warnOfLeft(name, what, fix, toLeftWorkflow(name))));
-  }
-  return outcomes;
+    const pendingTargets = app.workers.map((one) =>
+      readIfPossible(`${one.name}’s target`, readWorkerTargets(search, one)),
+    );
+    return (await Promise.all(pendingTargets)).flat().includes(name) ? [] : checkStray(search, name);
+  });
+
+  const ofWorkflows = workflows.flatMap(({ name, definition }) => {
+    const isTask = (user: DataUser): boolean => callsFunction(definition, user.name);
+    const goesOnWriting = writers.some(isTask) || tables.some((table) => writesTable(definition, table));
+    return goesOnWriting || homeUsers.some(isTask) ? checkWorkflow(search, name, goesOnWriting) : [];
+  });
+  return [...(await Promise.all(ofConsumers)), ofWorkflows, ...(await Promise.all(ofWriters))].flat();
 }
 
-async function checkStandby(context: CheckContext): Promise<readonly CheckOutcome[]> {
-  const { app } = context;
-  const others = (await listDataUsers(context, 'standby')).filter(({ isListed }) => !isListed);
-  return others.map(({ name }) => {
-    const what = `the function ${name} in ${app.standby} names the database in ${app.home}, so it cannot use the promoted one`;
-    const fix = `give it the endpoint in ${app.standby}, or add ${name} to readiness.accept`;
-    return judge(context, name, warn(`other-function standby ${name} `, what, fix));
-  });
+/** The variables of a service's functions have their own checks. */
+function checkStandby(
+  search: Search,
+  { users, helpers }: Awaited<ReturnType<typeof readRegion>>,
+): readonly CheckOutcome[] {
+  const { home, standby } = search.app;
+  const known = [...listNamedFunctions(search, standby), ...helpers];
+  return users
+    .filter(({ name, databaseSides }) => databaseSides.join() === 'home' && !known.includes(name))
+    .map(({ name }) => {
+      const what = `the function ${name} in ${standby} names the database in ${home}, so it cannot use the promoted one`;
+      return warnUnlessAccepted(search, name, 'other-function standby ', what, `give it the endpoint in ${standby}`);
+    });
+}
+
+async function checkRegions(search: Search): Promise<readonly CheckOutcome[]> {
+  const tables = await readGuardedTables(search);
+  const [home, standby] = await Promise.all([
+    readRegion(search, 'home', tables),
+    readRegion(search, 'standby', tables),
+  ]);
+  const ofHome = await search.readIfPossible('the consumers of queues', checkHome(search, home, standby.users, tables));
+  const outcomes = [
+    ...ofHome.map((one) => addPlace({ side: 'home' }, one)),
+    ...checkStandby(search, standby).map((one) => addPlace({ side: 'standby' }, one)),
+  ];
+
+  // The ledger stores every finding, so further warnings wait for their turn. Their earlier findings stay.
+  const waiting = outcomes.filter(({ verdict }) => verdict === 'warn').slice(MAX_LEFT_SERVICES);
+  return outcomes.map((one) => (one.verdict === 'warn' && waiting.includes(one) ? skip(one.id) : one));
 }
 
 export const otherFunctionsCheck: ReadinessCheck = {
   id: 'other-services',
   title: 'Workers and inner services that muster.yaml lacks',
   why: 'After a promote, its work may stay undone, or it may go on using the old database.',
-  run: ({ isDiscovered, ...context }) => {
-    const { app } = context;
-    // Without a service, the check `fence` speaks for a replica's home.
-    const sides = SIDES.filter((side) => side === 'standby' || !lacksServices(app) || !doesSwitchoverNeedStop(app));
-    return checkEach(isDiscovered || !mayRunOnLambda(app) ? [] : sides, (side) =>
-      checkOptionalPart(
-        context.read,
-        { subject: `the other functions in ${app[side]}`, findingId: `other-function ${side} ` },
-        async (read) => {
-          const outcomes = await (side === 'home' ? checkHome : checkStandby)({ ...context, read });
-          const failuresFirst = outcomes.toSorted(
-            (a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'),
-          );
-          return [PASS, ...failuresFirst.slice(0, MAX_LEFT_SERVICES)];
-        },
-      ),
-    );
+  run: async (context) => {
+    // An audit without a file has listed all that it can.
+    if (context.isDiscovered || !searchesForFunctions(context.app)) return [];
+
+    const unread: CheckOutcome[] = [];
+    const readIfPossible: Search['readIfPossible'] = (subject, pending) =>
+      pending.catch((error: unknown) => {
+        if (!isReadError(error)) throw error;
+        const notChecked = `${subject} (${error.message})`;
+        // A denial can last for months, so only a missing answer keeps the earlier findings.
+        const kept = error.why === 'silent' ? ID_PREFIXES : [];
+        unread.push(markNotChecked(notChecked), ...kept.map(skip));
+        return [];
+      });
+
+    const search = { ...context, read: toIsolatedReader(context.read), readIfPossible };
+    const outcomes = await readIfPossible('the other functions', checkRegions(search));
+    return [{ verdict: 'pass', endedIdPrefixes: listSolvedIdPrefixes(context.app) }, ...outcomes, ...unread];
   },
 };

@@ -77,5 +77,5 @@ function formatFix({ app, appName }: CheckContext, pair: FoundPair, position: nu
 /** Quotes a name that YAML could take for a number, a boolean or null. */
 const formatName = (name: string): string => (/^(?!(true|false|null)$)[a-z]/i.test(name) ? name : `"${name}"`);
 
-const formatLine = ({ home, standby }: QueuePair): string =>
+export const formatLine = ({ home, standby }: QueuePair): string =>
   `- { home: ${formatName(home)}, standby: ${formatName(standby)} }`;

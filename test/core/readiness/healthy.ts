@@ -73,6 +73,8 @@ export const HEALTHY_ANSWERS: Answers = {
     ReplicationGroups: [{ GlobalReplicationGroupInfo: { GlobalReplicationGroupId: 'ldgnf-sessions' } }],
   },
   'iam:GetRole': { Role: { RoleName: 'execution' } },
+  'lambda:ListFunctions': { Functions: [] },
+  'states:ListStateMachines': { stateMachines: [] },
   'lambda:GetAccountSettings': {
     AccountLimit: { ConcurrentExecutions: 1_000, UnreservedConcurrentExecutions: 900 },
   },

@@ -1,0 +1,26 @@
+/** Readiness's findings about the functions and workflows that muster.yaml lacks, as far as plans use them. */
+
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { formatFindingId } from '../checks/finding-ids.ts';
+import { listServicesOfKind } from '../compute/rules.ts';
+import { hasDatabase } from '../data/kinds.ts';
+import { listMappings } from '../data/streams.ts';
+import { listGuardedTables } from './one-writer.ts';
+
+export const CONSUMER_PREFIX = formatFindingId({ kind: 'unsafe-move', subject: 'consumer/' });
+export const TASK_PREFIX = formatFindingId({ kind: 'unsafe-move', subject: 'task ' });
+
+/** Returns whether readiness searches the regions for functions that use data which only one of them may write. */
+export const searchesForFunctions = (app: ApplicationConfig): boolean =>
+  (hasDatabase(app) || listGuardedTables(app).length > 0) &&
+  app.readiness?.leaveOut.some(({ check }) => check === 'other-services') !== true;
+
+/** Returns the id prefixes of the findings that the entries of muster.yaml solve. */
+export const listSolvedIdPrefixes = (app: ApplicationConfig): readonly string[] => [
+  ...listMappings(app).map(({ home }) => `${CONSUMER_PREFIX}${home.uuid} `),
+  ...listServicesOfKind(app, 'lambda').flatMap(({ home }) => home.functions.map((name) => `${TASK_PREFIX}${name} `)),
+];
+
+/** Returns whether muster.yaml has gained a finding's consumer or task since readiness ran, which may be an hour ago. */
+export const isListedSince = ({ id }: { readonly id: string }, app: ApplicationConfig): boolean =>
+  listSolvedIdPrefixes(app).some((prefix) => id.startsWith(prefix));
