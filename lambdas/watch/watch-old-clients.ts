@@ -3,6 +3,8 @@ import { formatCount } from '../../core/base/units.ts';
 import { takesNoWrites } from '../../core/data/database-state.ts';
 import { findStopCommand } from '../../core/data/stopped-database.ts';
 import type { EventData } from '../../core/events/events.ts';
+import { getFrozenConnectionTime_s } from '../../core/plan/downtime.ts';
+import { addSeconds } from '../../core/plan/loss.ts';
 import { findPartedRegion } from '../../core/plan/placement/old-writer.ts';
 import { getRegionPlacement, type Placement } from '../../core/plan/placement/placement.ts';
 import { findMoveWithOldDatabase, mayApplicationBeConnected } from '../../core/watch/old-clients.ts';
@@ -50,8 +52,12 @@ export async function watchOldClients(target: WatchTarget, placement: Placement)
     return record({ operation: move.id, since: at, countsFrom: at, isUsed: false, isPosted: false, isPaged: false });
   if (state.countsFrom === null) return record({ ...state, countsFrom: at });
 
+  // Stopped functions write nothing, but keep their connections. A planned move has waited for those.
+  const countsFrom = addSeconds(state.countsFrom, move.plan.forced ? getFrozenConnectionTime_s(app) : 0);
+  if (countsFrom > at) return;
+
   const client = getRebuildClient(app, getBestEffortOptions(app, CALL_TIMEOUT_MS));
-  const count = client === null ? undefined : await readMostConnections(client, state.countsFrom);
+  const count = client === null ? undefined : await readMostConnections(client, countsFrom);
   if (client === null || count === undefined) return;
   const isUsed = count > 0;
   if (isUsed && !(state.isPosted && state.isPaged))

@@ -26,7 +26,7 @@ export function stuckIn(world: World, { config: { database, home }, services }: 
         getStepRules(step).ownStepPoint === undefined &&
         status === 'paused' &&
         pause !== undefined &&
-        minutesSince(Date.parse(pause.at)) > DECIDED_WITHIN_MINUTES,
+        minutesSince(Date.parse(pause.quietUntil ?? pause.at)) > DECIDED_WITHIN_MINUTES,
     );
     const isWaiting = steps.some(({ step, status }) => step === 'await-sync' && status === 'running');
     if (database.kind === 'none' || !isWaiting) return isPaused;

@@ -1,6 +1,7 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getFrozenConnectionTime_s } from '../../../core/plan/downtime.ts';
+import { addSeconds } from '../../../core/plan/loss.ts';
 import type { Decision, StepContext } from '../../runner/step.ts';
 
 /** How long to wait for a new connection metric. CloudWatch publishes one a minute, a minute or two late. */
@@ -31,19 +32,27 @@ export function judgeOtherClients(
   const since_ms = Math.max(Date.parse(fencedAt), Date.parse(state?.resumedAt ?? fencedAt));
   const options = { canSkip: true, isGate: true } as const;
   if (newest !== undefined && newest.at_ms >= since_ms) {
-    // Muster pauses all the same, so that Skip is at hand for a proxy's pool, which never closes.
-    const frozen_s = getFrozenConnectionTime_s(app);
-    const quietUntil_ms = Date.parse(fencedAt) + (frozen_s + METRIC_WAIT_S) * 1000;
-    if (frozen_s > 0 && now_ms < quietUntil_ms) {
-      const why = `The old database in ${plan.from} has ${formatCount(newest.count, 'connection')}. Stopped functions keep theirs for some minutes, unless you end their idle sessions. Stop any other client, whose writes would be lost. If they only read, or are a proxy’s idle pool, choose Skip`;
-      return { do: 'pause', why, options: { ...options, quietUntil: new Date(quietUntil_ms).toISOString() } };
+    const connections = formatCount(newest.count, 'connection');
+    const skipAdvice = 'If they only read, or are a proxy’s idle pool, choose Skip';
+    const quietUntil = findFrozenConnectionsEnd(app, fencedAt);
+    if (now_ms >= Date.parse(quietUntil)) {
+      const why = `Other clients may still write to the old database in ${plan.from} (${connections}), and those writes would be lost: stop them, then Retry. ${skipAdvice}`;
+      return { do: 'pause', why, options };
     }
-    const why = `Other clients may still write to the old database in ${plan.from} (${formatCount(newest.count, 'connection')}), and those writes would be lost: stop them, then Retry. If they only read, or are a proxy’s idle pool, choose Skip`;
-    return { do: 'pause', why, options };
+
+    // Muster pauses all the same, so that Skip is at hand for a proxy's pool, which never closes.
+    const why = `Stopped functions stay connected for minutes, but any other client’s writes would be lost. The old database in ${plan.from} has ${connections}: stop other clients, if you have any. ${skipAdvice}. To shorten this wait, set \`idle_session_timeout\` (PostgreSQL) or \`wait_timeout\` (MySQL, MariaDB) for the functions’ database user`;
+    return { do: 'pause', why, options: { ...options, quietUntil } };
   }
   if (now_ms - since_ms < METRIC_WAIT_S * 1000)
     return { do: 'wait', why: 'CloudWatch does not show yet that the old database has no clients' };
   const cause = oldWriterConnections.known ? 'DatabaseConnections has no new data point' : oldWriterConnections.why;
   const why = `Muster cannot see whether other clients write to the old database in ${plan.from}, and such writes would be lost. Check its sessions, and choose Skip if none writes. The cause: ${cause}`;
   return { do: 'pause', why, options };
+}
+
+/** Returns by when CloudWatch should show that the stopped functions have disconnected. Without any, that is the fence. */
+function findFrozenConnectionsEnd(app: StepContext['app'], fencedAt: string): string {
+  const frozen_s = getFrozenConnectionTime_s(app);
+  return frozen_s === 0 ? fencedAt : addSeconds(fencedAt, frozen_s + METRIC_WAIT_S);
 }

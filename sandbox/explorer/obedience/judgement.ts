@@ -1,6 +1,6 @@
 import { findPauseDecision } from '../../../core/approvals/pause-decision.ts';
 import { SIDES, type Side } from '../../../core/base/side.ts';
-import type { StepState } from '../../../core/operation/folds/steps.ts';
+import { isPauseQuiet, type StepState } from '../../../core/operation/folds/steps.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { formatMayServeAfterAbort } from '../../../core/steps/promote-database/stay-advice.ts';
@@ -21,10 +21,11 @@ export function isHealthy(stage: Stage, side: Side): boolean {
   return stage.serves(region) && stage.app.application.faultShare(region) === 0;
 }
 
-/** Returns the paused step whose buttons the message shows, unless people have answered it. */
+/** Returns the paused step whose buttons the message shows, unless people have answered it, or it should end by itself. */
 export function findOpenPause(stage: Stage): StepState | undefined {
   const open = stage.findOpenOperation();
   const [shown] = open === undefined ? [] : listPausedSteps(open);
+  if (isPauseQuiet(shown, stage.now_ms())) return undefined;
   return open && shown && !findPauseDecision(stage.world.config, open, shown) ? shown : undefined;
 }
 

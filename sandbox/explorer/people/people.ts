@@ -267,7 +267,7 @@ export class People {
     // The thread shows a decision at once, also if the step notices it later.
     const [shown] = listPausedSteps(operation);
     const pause = shown && findPauseDecision(stage.world.config, operation, shown) ? undefined : shown?.pause;
-    const since = round?.askedAt ?? pause?.at;
+    const since = round?.askedAt ?? pause?.quietUntil ?? pause?.at;
     if (since === undefined || stage.isHindered('slack')) return;
     const forPause_min = Math.max(2, this.#pauses.has(id) ? 0 : pause_min);
     const needed_min = manner === 'late' ? 12 : round === undefined ? forPause_min : Math.max(0.3, approve_min);

@@ -1,12 +1,14 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
+import { isPauseQuiet } from '../../../core/operation/folds/steps.ts';
 import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { needsRoute53 } from '../../world/kinds/traffic.ts';
 import { getNormalCapacity } from '../../world/seed-services.ts';
 import { doOnlyWritesFail } from '../faults/failing-writes.ts';
+import { runsOnLambda } from '../faults/faults.ts';
 import { lacksWriteForwarding } from '../faults/write-forwarding.ts';
 import { STEPS_THAT_ADMIT_USERS } from '../people/objections.ts';
 import { hampersCopies } from '../settings/settings.ts';
@@ -159,6 +161,8 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       // People have left a partner without a move.
       const partner = world.applications.find(({ name }) => name === findPartnerWait(operation)?.partner);
       if (partner !== undefined && isLeftWithoutMove(stage.findOpenOperation(partner), stage.now_ms())) return;
+      // Stopped functions keep their connections, and Muster cannot tell those from other clients.
+      if (runsOnLambda(app.config) && isPauseQuiet(paused, stage.now_ms())) return;
       // The earlier application answers for its own pause.
       if (
         paused.pause?.cause === 'wave' ||

@@ -112,3 +112,37 @@ test('a resource that is busy for a minute only delays the move', async () => {
   });
   expect(brokenRules).toEqual([]);
 });
+
+test('in a group, only the application whose stop is refused goes back', async () => {
+  const file = JSON.parse(formatShape([...TABLE, 'lambda'], [...TABLE, 'lambda']));
+  file.groups.all = [['blog', 'shop']];
+
+  const brokenRules = await tellStory(parseConfigOrThrow(JSON.stringify(file)), async (story) => {
+    await story.begin('home-stop-refused');
+    await story.people.requestGroup();
+    await story.people.attend('approve', 15);
+    expect(story.world.applications.map((app) => story.readUsers(app))).toEqual([AT_HOME, IN_STANDBY]);
+    expect([getMove(story).ended?.outcome, story.pages]).toEqual(['failed', []]);
+  });
+  expect(brokenRules).toEqual([]);
+});
+
+test.each<[string, readonly ShapeWord[]]>([
+  ['tasks that drain for five minutes', ['replica', 'ecs']],
+  ['100 functions', [...TABLE, 'lambda']],
+])('a slow stop neither pages nor fails, although AWS refuses it at first: %s', async (_, words) => {
+  const file = JSON.parse(formatShape(words));
+  for (const side of ['home', 'standby'])
+    file.applications.shop.services[0][side].functions?.push(...Array.from({ length: 98 }, (_, nth) => `f${nth}`));
+
+  const brokenRules = await tellStory(parseConfigOrThrow(JSON.stringify(file)), async (story) => {
+    const endRefusal = await story.begin('home-stop-refused');
+    await story.ask('promote shop');
+    await waitForRefusal(story);
+    endRefusal();
+
+    expect(await waitForOutcome(story, 20)).toBe('succeeded');
+    expect(story.pages).toEqual([]);
+  });
+  expect(brokenRules).toEqual([]);
+});
