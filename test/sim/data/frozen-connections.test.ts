@@ -1,10 +1,14 @@
 import { expect, test } from 'vitest';
 import { getMove, IN_STANDBY, waitForOutcome, waitUntil } from '../exits/failing-call.ts';
 import { approve } from '../exits/steps.ts';
-import { buildShape } from '../stories/shape.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
+import { formatShape } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
 
-const FUNCTIONS = buildShape(['replica', 'lambda']);
+const file = JSON.parse(formatShape(['replica', 'lambda']));
+// The wait for the connections is longer, and must still lead to no offer of a forced move.
+file.applications.shop.database.stuckAfter_minutes = 6;
+const FUNCTIONS = parseConfigOrThrow(JSON.stringify(file));
 
 function getMinutesSinceFence(story: Story, at_ms = story.now_ms()): number {
   return (at_ms - Date.parse(getMove(story).steps.get('fence')?.endedAt ?? '')) / 60_000;

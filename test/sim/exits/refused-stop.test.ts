@@ -89,7 +89,7 @@ test.each<[string, readonly ShapeWord[], typeof ERRORS]>([
 
     await story.wait(1.8);
     expect(story.pages).toEqual([]);
-    await waitUntil(story, () => story.pages.length > 0, 1);
+    await waitUntil(story, () => story.pages.length > 0, 0.5);
     await story.look('status shop');
     expect(story.readSlack(stopped_ms + 5_000)).not.toMatch(/Users are served|\*shop serves users/);
 
@@ -132,8 +132,10 @@ test.each<[string, readonly ShapeWord[]]>([
   ['100 functions', [...TABLE, 'lambda']],
 ])('a slow stop neither pages nor fails, although AWS refuses it at first: %s', async (_, words) => {
   const file = JSON.parse(formatShape(words));
-  for (const side of ['home', 'standby'])
-    file.applications.shop.services[0][side].functions?.push(...Array.from({ length: 98 }, (_, nth) => `f${nth}`));
+  for (const name of words.includes('lambda') ? ['a', 'b', 'c', 'd'] : []) {
+    const place = { functions: Array.from({ length: 25 }, (_, nth) => `${name}${nth}`) };
+    file.applications.shop.services.push({ kind: 'lambda', name: `api-${name}`, home: place, standby: place });
+  }
 
   const brokenRules = await tellStory(parseConfigOrThrow(JSON.stringify(file)), async (story) => {
     const endRefusal = await story.begin('home-stop-refused');
