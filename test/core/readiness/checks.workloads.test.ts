@@ -180,8 +180,8 @@ describe.each(ALL_KINDS)('on %s', (kind) => {
     expect(JSON.stringify(outcomes)).not.toContain(PASSWORD);
   });
 
-  test('a wrong database stays a finding while home is lost', async () => {
-    const fault = inBoth({ DB_HOST: HOME_WRITER });
+  test('a reader stays a finding while home is lost', async () => {
+    const fault = inBoth({ DB_HOST: HOME_WRITER }, { DB_HOST: toCluster('shop-usw2', STANDBY, 'ro-') });
     const apply = async (before: typeof EMPTY_READINESS, isHomeLost: boolean) =>
       applyCheckResults(
         before,
