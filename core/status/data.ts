@@ -309,6 +309,8 @@ export interface ServiceStatus {
   readonly countNoun: string;
   readonly running: number | null;
   readonly desired: number | null;
+  /** How many further functions Muster has not read. Neither count includes them. */
+  readonly unreadCount?: number;
   readonly healthy: number | null;
   /** The AWS names of the service's suspended scaling processes. */
   readonly suspended: readonly string[];

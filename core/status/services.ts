@@ -15,7 +15,9 @@ function listShortServices(topology: Topology, app: ApplicationConfig): readonly
   return app.services.flatMap(({ name, active }, index) => {
     const observed = topology.standbyServices[index];
     if (observed?.known !== true) return `Muster cannot see ${name}`;
-    return observed.value.running < active.desired ? `${name} runs ${observed.value.running} of ${active.desired}` : [];
+    const { running, stoppedParts = [], unreadCount } = observed.value;
+    if (unreadCount !== undefined) return stoppedParts.length > 0 ? `${name} has stopped functions` : [];
+    return running < active.desired ? `${name} runs ${running} of ${active.desired}` : [];
   });
 }
 
@@ -42,8 +44,13 @@ export function listServiceStatuses(
       const why = entry?.why ?? 'not checked';
       return { ...subject, running: null, desired: null, healthy: null, suspended: [], why };
     }
-    const { running, desired, healthy = null, suspended = [] } = entry.value;
-    return { ...subject, running, desired: findFullCount(entry.value) ?? desired, healthy, suspended, why: null };
+    const { running, desired, healthy = null, suspended = [], unreadCount = 0 } = entry.value;
+    // Unread functions are presumed to run, unless none of the others does.
+    const counts = {
+      running: Math.max(0, running - unreadCount),
+      desired: (findFullCount(entry.value) ?? desired) - unreadCount,
+    };
+    return { ...subject, ...counts, ...(unreadCount > 0 && { unreadCount }), healthy, suspended, why: null };
   });
 }
 

@@ -1,3 +1,4 @@
+import { formatUnreadCount } from '../aws/capacity.ts';
 import { groupBy } from '../base/group-by.ts';
 import { withManualAdvice } from '../base/manual-advice.ts';
 import { mayDrill, mayMove } from '../base/mode.ts';
@@ -208,9 +209,9 @@ function formatRegionServices(
   ];
 }
 
-function formatService({ name, running, desired, healthy, why }: ServiceStatus): string {
+function formatService({ name, running, desired, healthy, unreadCount, why }: ServiceStatus): string {
   if (why !== null) return `${name} unknown (${quoteText(why, 100)})`;
-  return `${name} ${running}/${desired} running${healthy === null ? '' : ` (${healthy} healthy)`}`;
+  return `${name} ${running}/${desired} running${formatUnreadCount(unreadCount)}${healthy === null ? '' : ` (${healthy} healthy)`}`;
 }
 
 function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly string[] {

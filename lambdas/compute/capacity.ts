@@ -3,7 +3,6 @@ import type { ScheduledActionObserved, ServiceObserved } from '../../core/aws/to
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import type { Side } from '../../core/base/side.ts';
-import { getComputeRules } from '../../core/compute/kinds.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { getComputeClient } from './kinds.ts';
 
@@ -42,8 +41,7 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
     observe: (service) => getClient(service).observe('all'),
     observeCount: (service, previous) => getClient(service).observe('count', previous),
     observeRemaining: (service) => getClient(service).observe('left'),
-    observeToStart: (service, scope) =>
-      getClient(service).observe(getComputeRules(service).isServerless ? 'left' : scope),
+    observeToStart: (service, scope) => getClient(service).parts?.observeEach() ?? getClient(service).observe(scope),
     set: (service, capacity) => getClient(service).set(capacity),
     setBounds: (service, bounds) => getClient(service).setBounds(bounds),
     listScheduledActions: (service) => getClient(service).listScheduledActions(),
@@ -59,6 +57,25 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
         ? undefined
         : shortenKeepingCause(`${causingActivity.Cause ?? causingActivity.Description ?? ''}`, 200);
     },
+  };
+}
+
+/** Lambda allows 15 calls a second, and a status has no time to wait for more. */
+const FUNCTIONS_PER_STATUS = 12;
+
+/** Returns a client for one status. It reads all functions of those services that fit, and a sample of the others. */
+export function createStatusClient(...args: Parameters<typeof createCapacityClient>): CapacityClient {
+  let freeCount = FUNCTIONS_PER_STATUS;
+  const observe = (service: ServiceConfig, scope: 'all' | 'count'): Promise<ServiceObserved> => {
+    const client = getComputeClient(service, ...args);
+    if (client.parts === null || client.parts.count > freeCount) return client.observe(scope);
+    freeCount -= client.parts.count;
+    return client.parts.observeAtOnce();
+  };
+  return {
+    ...createCapacityClient(...args),
+    observe: (service) => observe(service, 'all'),
+    observeCount: (service) => observe(service, 'count'),
   };
 }
 

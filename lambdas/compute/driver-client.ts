@@ -58,6 +58,7 @@ export function createDriverClient(
     findStartFailure: async () => (await observeCountDriver(address, identity)).startFailure,
     listScheduledActions: async () => [],
     listActivities: async () => [],
+    parts: null,
     deployments: null,
   };
 }

@@ -1,6 +1,6 @@
 import { COUNTED_CHECKS } from '../../core/plan/health/checks.ts';
 import { type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
-import { createCapacityClient } from '../compute/capacity.ts';
+import { createCapacityClient, createStatusClient } from '../compute/capacity.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
 
@@ -53,6 +53,12 @@ export const STATUS_LIMITS: ObservationLimits = {
   total_ms: 1_900,
   dnsRecordScope: 'moved',
   checkCount: COUNTED_CHECKS,
+};
+
+/** The limits for the status of one application, which prints its counts. */
+export const SINGLE_STATUS_LIMITS: ObservationLimits = {
+  ...STATUS_LIMITS,
+  clients: { getDatabaseClient, getCapacityClient: createStatusClient },
 };
 
 /** The limits for a status list. They omit DNS records, because Route 53 allows an account only 10 calls a second. */

@@ -1,3 +1,4 @@
+import { isStarted } from '../../core/aws/capacity.ts';
 import { findRescueSnapshots } from '../../core/aws/snapshots.ts';
 import type { GlobalClusterMembership } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
@@ -128,9 +129,7 @@ export async function reopenForUsers(
       ? listeners.some((result) => result.ok && result.value.arn === setting.listener && result.value.isBlocking)
       : setting.kind === 'service' &&
         !isWorkerService(setting.service) &&
-        services.some(
-          (result) => result.ok && result.value.name === setting.service.name && result.value.desired === 0,
-        );
+        services.some((result) => result.ok && result.value.name === setting.service.name && !isStarted(result.value));
   const settings = planHomeRestore(operations.slice(operations.indexOf(operation)), app).filter(isClosedToUsers);
   await applySettings(settings, app, { ...guard, check: () => guard.check({ kind: 'reopen', region }) }, now_ms);
 }

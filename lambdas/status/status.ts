@@ -24,7 +24,7 @@ import { createVerdictReader, type ReadVerdictRecords, withSigningTest } from '.
 import { loadTaskRecords, type TaskRecords } from '../flows/task-records.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadRecentOperations } from '../ledger/recent-operations.ts';
-import { createFleetLimits, type ObservationLimits, RECHECK_LIMITS, STATUS_LIMITS } from '../plan/limits.ts';
+import { createFleetLimits, type ObservationLimits, RECHECK_LIMITS, SINGLE_STATUS_LIMITS } from '../plan/limits.ts';
 import { type ObserveTopology, observeTopology, resampleHome } from '../plan/observe.ts';
 import { observeFlag } from '../plan/observe-flag.ts';
 import type { Query, QueryContext } from '../slack/commands/query.ts';
@@ -47,7 +47,7 @@ export const queryStatus: Query<'status', StatusData> = async function* (
   const groupName = memberNames && application;
   const names = memberNames ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
   const isSingleApp = names.length === 1;
-  const limits = isSingleApp ? STATUS_LIMITS : createFleetLimits();
+  const limits = isSingleApp ? SINGLE_STATUS_LIMITS : createFleetLimits();
   const observe = isSingleApp ? observeTopology : createListObserver();
 
   const pendingSelfTests = loadRecentOperations(context.ledger, SELF_TEST);
@@ -115,7 +115,7 @@ async function observeStatus(
   const app = config.applications[name];
   if (app === undefined) return undefined;
 
-  const isSingleApp = limits.clients === undefined;
+  const isSingleApp = limits === SINGLE_STATUS_LIMITS;
   const pendingOperations = loadStatusOperations(ledger, name, isSingleApp ? STATUS_OPERATION_COUNT : 1);
   const pendingPartnersResult = tryReadInTime(
     limits,

@@ -90,6 +90,7 @@ export function createEc2Client(
   return {
     observe,
     observeInBatch: (_, scope = 'count') => observe(scope),
+    parts: null,
     deployments: null,
     set,
     setBounds: async ({ min, max }) => {

@@ -128,6 +128,7 @@ export function createEcsClient(
         healthy: undefined,
       };
     },
+    parts: null,
     deployments: {
       listTargetGroups: async () => (await describeServices([ref.service])).flatMap(listServiceTargetGroups),
       findAlternateTargetGroups: async (configuredArn) => {

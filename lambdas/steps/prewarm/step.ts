@@ -91,13 +91,13 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
 };
 
 /**
- * Returns the standby's services in the configured order. A service that cannot be read has the reason instead. With
- * `isUrgent`, only some functions of a serverless service are read, because all of them can take seconds.
+ * Returns the standby's services in the configured order. A service that cannot be read has the reason instead. Reading
+ * the functions of a serverless service takes seconds, so `depth` asks for a sample, those that fit into 4 s, or each.
  */
 export async function observeStandbyServices(
   context: StepContext,
   previous?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
-  isUrgent = false,
+  depth: 'sample' | 'brief' | 'each' = 'brief',
 ): Promise<readonly Observed<ServiceObserved>[]> {
   const client = createCapacityClient(
     context.operation.plan.to,
@@ -106,7 +106,10 @@ export async function observeStandbyServices(
   );
   return Promise.all(
     context.app.services.map(async (service, index): Promise<Observed<ServiceObserved>> => {
-      if (isServerless(service) && !isUrgent) return toObserved(await tryCall(client.observeRemaining(service)));
+      if (isServerless(service) && depth !== 'sample') {
+        const read = depth === 'each' ? client.observeToStart(service, 'count') : client.observeRemaining(service);
+        return toObserved(await tryCall(read));
+      }
 
       const previousService = previous?.observation[index];
       const result = await tryCall(

@@ -10,7 +10,7 @@ import { LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/events/fence.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { findRestoreTarget } from '../../../core/operation/undo.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
-import { mergeChangesByResource } from '../../../core/steps/report/drift.ts';
+import { isCapacity, mergeChangesByResource } from '../../../core/steps/report/drift.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -48,10 +48,13 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
   if (switchConfig !== undefined) return getSwitchDriver(switchConfig, app).observe(clientOptions).then(formatLeadsTo);
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
-    case 'service':
-      return createCapacityClient(app[target.side], target.side, clientOptions)
-        .observe(target.service)
-        .then(toCapacity);
+    case 'service': {
+      const client = createCapacityClient(app[target.side], target.side, clientOptions);
+      const wasStarted = isCapacity(change.after) && change.after.desired > 0;
+      return (wasStarted ? client.observeToStart(target.service, 'all') : client.observe(target.service)).then(
+        toCapacity,
+      );
+    }
     case 'worker':
       return createWorkerClient(app[target.side], target.side, clientOptions)
         .observe(target.worker)

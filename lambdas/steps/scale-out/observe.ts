@@ -1,10 +1,12 @@
 import { isServiceUp } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
+import { isSameResource } from '../../../core/base/resources.ts';
 import { shortenKeepingCause } from '../../../core/base/shorten.ts';
 import { isRescueMove } from '../../../core/operation/entrances.ts';
 import { isAskingAboutStall } from '../../../core/operation/stall.ts';
 import { secondsSince } from '../../../core/operation/waiting.ts';
+import { isServerless } from '../../../core/plan/capacity/capacity-calls.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
@@ -26,10 +28,16 @@ export async function observeStartingServices(
   previous?: PreviousObservation<StartingServices>,
 ): Promise<StartingServices> {
   const { app, now_ms, operation, state } = context;
+  // A rescue leaves functions that seem to run to `verify`, unless this step has tried to start some. A refusal removes
+  // its act, although other functions may have started.
+  const hasStartedFunctions = state?.acts.some(({ change }) =>
+    app.services.some((service) => change && isServerless(service) && isSameResource(change.resource, service)),
+  );
+  const depth = isRescueMove(operation) && !hasStartedFunctions && state?.refusal === undefined ? 'sample' : 'each';
   const observations = await markEntranceServices(
     context,
     app.services,
-    observeStandbyServices(context, previous, isRescueMove(operation)),
+    observeStandbyServices(context, previous, depth),
     previous?.observation,
   );
   const isResting = state?.status === 'paused' && !isAskingAboutStall(state);

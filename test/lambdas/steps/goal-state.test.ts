@@ -64,7 +64,7 @@ describe('the final check of the goal state', () => {
     events = everything,
   ): Promise<GoalObservation & { calls: string[] }> => {
     const calls = fakeAws({ ...WELL, ...answers });
-    const seen = await observeGoal(buildObserveContext('verify', 200, { app, events }).context);
+    const seen = await observeGoal(buildObserveContext('verify', 200, { app, events }).context, 'each');
     return { ...seen, calls: listCallNames(calls) };
   };
 

@@ -40,7 +40,9 @@ test('30 functions are drilled, moved and moved back without a throttled call or
     await story.attendUntil(({ steps }) => steps.has('switch-traffic'));
     expect([listStopped(story, 'home').length, listStopped(story, 'standby')]).toEqual([30, []]);
     await story.people.attend('approve', 20);
-    expect(await story.look('status shop')).toMatch(/api 0 of 30 functions.*api 28 of 28 functions/s);
+    expect(await story.look('status shop')).toMatch(
+      /api 0 of 4 functions \(26 more not checked\).*api 3 of 3 functions \(25 more not checked\)/s,
+    );
 
     texts.push(await story.ask('failback shop'));
     await story.people.attend('approve', 30);

@@ -158,28 +158,3 @@ test('the watch reads one function of a running service, and two of a stopped on
   await settle(client.set(STOP));
   expect(await countCalls()).toBe(2);
 });
-
-test('twelve services of 30 functions are stopped and kept so within the rate limit and the reconciler’s minute', async () => {
-  const { reservations, times_ms, addService, listStopped } = setUpLambda();
-  const clients = Array.from({ length: 12 }, (_, index) => addService(30, `app${index}-`).client);
-  /** Plays one run of the fence, and returns its seconds. */
-  const reconcile = async (): Promise<number> => {
-    const start_ms = Date.now();
-    const fences = clients.map(async (client) => (await client.observe('left')).running > 0 && client.set(STOP));
-    await settle(Promise.all(fences));
-    const took_s = (Date.now() - start_ms) / 1000;
-    vi.setSystemTime(start_ms + 60_000);
-    return took_s;
-  };
-
-  expect(await reconcile()).toBeLessThan(45);
-  expect(listStopped()).toHaveLength(360);
-  expect(await reconcile()).toBeLessThan(37);
-  expect(await reconcile()).toBeLessThan(8);
-
-  // A deployment starts one function in the middle of a list.
-  reservations.set('app5-15', undefined);
-  for (let minute = 0; minute < 10; minute += 1) await reconcile();
-  expect(listStopped()).toHaveLength(360);
-  expect(times_ms.filter((at_ms, index) => at_ms - (times_ms[index - 11] ?? 0) < 1_000)).toEqual([]);
-});

@@ -323,7 +323,7 @@ describe.each([
     expect([decideAt(219), decideAt(220)]).toEqual([verb, 'done']);
   });
   test('after switch-traffic is skipped, only failover records pass the final check', async () => {
-    const { regressions } = await observeGoal(contextAt(130, [stepDone('switch-traffic', 120, 'skipped')]));
+    const { regressions } = await observeGoal(contextAt(130, [stepDone('switch-traffic', 120, 'skipped')]), 'each');
     expect(regressions).toHaveLength(verb === 'wait' ? 1 : 0);
   });
 });

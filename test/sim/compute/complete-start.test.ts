@@ -1,0 +1,110 @@
+import { expect, test } from 'vitest';
+import type { Config } from '../../../core/base/config/schema.ts';
+import { parseConfigOrThrow } from '../small-file.ts';
+import { formatShape } from '../stories/shape.ts';
+import { type Story, tellStory } from '../stories/story.ts';
+
+const [HOME, STANDBY] = ['us-east-2', 'us-west-2'];
+const API = ['list', 'show', 'search', 'add', 'pay', 'refund', 'cart', 'help'];
+
+function buildKiosk(services: Readonly<Record<string, readonly string[]>> = { api: API }): Config {
+  const file = JSON.parse(formatShape(['no-db', 'table', 'lambda', 'record']));
+  file.applications.shop.services = Object.entries(services).map(([name, functions]) => ({
+    kind: 'lambda',
+    name,
+    home: { functions, ...(functions.includes('pay') && { reserved: { pay: 200 } }) },
+    standby: { functions },
+  }));
+  return parseConfigOrThrow(JSON.stringify(file));
+}
+
+const listStoppedAtHome = ({ world }: Story, names: readonly string[] = API): readonly string[] =>
+  names.filter((name) => world.lambda.find(HOME, name)?.spec.reservedConcurrency === 0);
+
+/** Makes the calls that start this function at home fail, while `isFailing` says so. */
+function failStart({ world }: Story, name: string, code: string | undefined, isFailing = () => true): void {
+  world.rules.push(({ action, input, region }) => {
+    const { FunctionName, ReservedConcurrentExecutions } = input;
+    const isStart = /^(Put|Delete)FunctionConcurrency$/.test(action) && ReservedConcurrentExecutions !== 0;
+    if (!isStart || region !== HOME || FunctionName !== name || !isFailing()) return undefined;
+    return code === undefined
+      ? { kind: 'hang', latency_ms: 0 }
+      : { kind: 'error', latency_ms: 30, code, message: 'refused', status: 400 };
+  });
+}
+
+const refuseStart = (story: Story, name: string, code: string): Promise<() => void> =>
+  story.begin('start-refused', {
+    hinders: ['capacity'],
+    begin: () => {
+      let isRefused = true;
+      failStart(story, name, code, () => isRefused);
+      return () => {
+        isRefused = false;
+      };
+    },
+  });
+
+async function leaveLostHome(story: Story): Promise<void> {
+  story.setHomeServes(false);
+  await story.wait(1);
+  await story.run('promote shop');
+  story.setHomeServes(true);
+  await story.wait(2.5);
+  expect(listStoppedAtHome(story)).toEqual(API);
+}
+
+test('the restart after a planned move starts a function whose first start got no answer', async () => {
+  const brokenRules = await tellStory(buildKiosk(), async (story) => {
+    let tryCount = 0;
+    failStart(story, 'add', undefined, () => ++tryCount === 1);
+
+    await story.run('promote shop');
+    await story.wait(4);
+    expect([tryCount, listStoppedAtHome(story)]).toEqual([2, []]);
+  });
+  expect(brokenRules).toEqual([]);
+});
+
+test('a function that a skipped scale-out left stopped shows in the status, and starts once Lambda allows it', async () => {
+  const brokenRules = await tellStory(buildKiosk(), async (story) => {
+    await leaveLostHome(story);
+    const allow = await refuseStart(story, 'pay', 'InvalidParameterValueException');
+
+    await story.ask('failback shop');
+    await story.people.attend('insist', 30);
+    const failback = story.listOperations().at(-1);
+    await story.wait(2);
+    expect([failback?.steps.get('scale-out')?.outcome, listStoppedAtHome(story)]).toEqual(['skipped', ['pay']]);
+    expect(await story.look('status shop')).toMatch(/\(home\): api 7 of 8 functions/);
+    expect(story.readSlack()).not.toContain('has its capacity now');
+
+    allow();
+    await story.wait(3);
+    expect(story.world.lambda.find(HOME, 'pay')?.spec.reservedConcurrency).toBe(200);
+    expect(story.readSlack()).toContain('api has its capacity now: 8 running');
+    expect(story.readUsers()).toEqual([`${HOME} ok>${HOME}`]);
+  });
+  // After Skip, `verify` judges by its health checks and its test write, and those do not call `pay`.
+  expect(brokenRules.map(({ rule }) => rule)).toEqual(['words-are-true']);
+});
+
+test('a rescue that has to start the standby lets no user in before every function runs', async () => {
+  const brokenRules = await tellStory(buildKiosk(), async (story) => {
+    const { lambda, rules } = story.world;
+    story.setHomeServes(false);
+    await story.wait(1);
+    for (const name of API) lambda.find(STANDBY, name)?.reserve(0);
+    let tryCount = 0;
+    rules.push(({ action, input }) =>
+      action === 'DeleteFunctionConcurrency' && input['FunctionName'] === 'add' && ++tryCount < 3
+        ? { kind: 'error', latency_ms: 30, code: 'ResourceConflictException', message: 'busy', status: 409 }
+        : undefined,
+    );
+    // Only an approver's request starts the standby before the approval.
+    await story.ask('promote shop', { account: 'U0DEE' });
+    await story.attendUntil(({ steps }) => steps.get('scale-out')?.status === 'done');
+    expect(API.filter((name) => lambda.find(STANDBY, name)?.spec.reservedConcurrency === 0)).toEqual([]);
+  });
+  expect(brokenRules).toEqual([]);
+});
