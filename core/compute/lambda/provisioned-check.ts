@@ -55,7 +55,8 @@ async function checkFunction(
   const excess = [...keys].filter((key) => !key.startsWith('aws:')).length - MAX_TAGS;
   if (excess > 0) {
     const what = `Muster cannot stop ${subject}, because it has no room for the tags that record its provisioned concurrency`;
-    outcomes.push(fail(`tags-full ${subject}`, what, `remove ${excess} of the function’s tags`));
+    const failOrWarn = context.isStoppedWhenPlanned ? fail : warn;
+    outcomes.push(failOrWarn(`tags-full ${subject}`, what, `remove ${excess} of the function’s tags`));
   }
 
   if (removed.length === 0) return outcomes;

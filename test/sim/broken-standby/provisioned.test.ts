@@ -26,7 +26,7 @@ test.each<[string, Partial<FunctionOptions>, readonly string[], boolean?]>([
   ['a count that was deployed since', { tags: TAG, provisioned: { live: 5 } }, [SETTLED]],
 ])('a function with %s', (_, change, expected, mayLackProvisioned = false) =>
   checkAccount(changeFunctions(HOME, ['search'], change), async (context) => {
-    const hourly = { ...context, means: MEANS, mayLackProvisioned };
+    const hourly = { ...context, means: MEANS, mayLackProvisioned, isStoppedWhenPlanned: true };
     const outcomes = await Promise.all(
       listServicesOfKind(context.app, 'lambda').map((service) => checkProvisioned(hourly, service, 'home')),
     );
