@@ -1,16 +1,15 @@
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import { listLowered } from '../../world/modes.ts';
-import { PROVISIONED } from '../settings/writer-settings.ts';
+import { findProvisionedFunction, PROVISIONED } from '../settings/writer-settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import type { Rule, Scene } from './rule.ts';
 
-const NAME = 'shop-write';
 /** A run of the reconciler with time to spare, and an hourly run of readiness. */
 const LIMIT_MS = { restored: 5 * MINUTE_MS, reported: 70 * MINUTE_MS };
 
 /** Returns the aliases and versions that lack their counts while the function runs. */
 function listLacking({ app, world }: Scene, side: Side): readonly (readonly [string, number])[] {
-  const spec = app.services.functions.find(app.config[side], NAME)?.spec;
+  const spec = findProvisionedFunction(app, side)?.spec;
   if (spec === undefined || spec.reservedConcurrency === 0 || !world.environment.regionServes(app.config[side]))
     return [];
   return Object.entries(PROVISIONED[side]).filter(([qualifier, count]) => spec.provisioned?.[qualifier] !== count);
@@ -19,7 +18,7 @@ function listLacking({ app, world }: Scene, side: Side): readonly (readonly [str
 function isReported({ app, world }: Scene, side: Side, qualifier: string): boolean {
   const event = world.ledger().get(world.streams.ready(app.name))?.at(-1)?.event;
   const findings = event?.type === 'readiness-changed' ? event.data.state.findings : [];
-  return findings.some(({ id }) => id === `unprovisioned ${NAME} in ${app.config[side]} ${qualifier}`);
+  return findings.some(({ id }) => id.startsWith('unprovisioned ') && id.endsWith(` ${app.config[side]} ${qualifier}`));
 }
 
 export const PROVISIONED_CONCURRENCY: Readonly<Record<string, Rule>> = {
@@ -34,8 +33,8 @@ export const PROVISIONED_CONCURRENCY: Readonly<Record<string, Rule>> = {
       const canRestore =
         setup['provisioned'] !== 'canary' && !stage.isChangedByHand() && listLowered(world.config).length === 0;
       for (const [qualifier, count] of listLacking(scene, side)) {
-        const subject = `${NAME}:${qualifier} in ${app.config[side]} lacks its provisioned concurrency`;
-        const tag = app.services.functions.find(app.config[side], NAME)?.spec.tags?.[`muster:provisioned:${qualifier}`];
+        const subject = `the alias or version ${qualifier} in ${app.config[side]} lacks its provisioned concurrency`;
+        const tag = findProvisionedFunction(app, side)?.spec.tags?.[`muster:provisioned:${qualifier}`];
         if (tag !== String(count)) fail(`${subject}, and no tag has the count`);
         if (waited_ms > LIMIT_MS[canRestore ? 'restored' : 'reported'] && !isReported(scene, side, qualifier))
           fail(`${subject}, and no finding says so`);

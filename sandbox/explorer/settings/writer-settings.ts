@@ -1,7 +1,10 @@
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
-import { SIDES } from '../../../core/base/side.ts';
+import { SIDES, type Side } from '../../../core/base/side.ts';
+import { listServicesOfKind } from '../../../core/compute/rules.ts';
+import type { LambdaFunction } from '../../../simulator/lambda/function.ts';
 import { withListener } from '../../rehearsal/scenarios/fence.ts';
 import { API_GATEWAYS } from '../../rehearsal/scenarios/routing.ts';
+import type { RunningApplication } from '../../world/applications.ts';
 import { startCounter } from '../truth/counter.ts';
 import { define, inShop, oneIn, type Setting, type Setup } from './define-setting.ts';
 
@@ -27,8 +30,16 @@ const FUNCTIONS: ServiceConfig = {
   idle: BOTH_RUN,
 };
 
-/** What the setting `provisioned` gives the function shop-write, by alias or version. */
+/** What the setting `provisioned` gives a service's last function, by alias or version. */
 export const PROVISIONED = { home: { live: 20, 7: 2 }, standby: { live: 1 } } as const;
+
+export function findProvisionedFunction(
+  { config, services }: RunningApplication,
+  side: Side,
+): LambdaFunction | undefined {
+  const [service] = listServicesOfKind(config, 'lambda');
+  return services.functions.find(config[side], service?.[side].functions.at(-1) ?? '');
+}
 
 /** What can stop the old region, and what its second writer would destroy. */
 export const WRITER_SETTINGS: Readonly<Record<string, Setting>> = {
@@ -53,10 +64,9 @@ export const WRITER_SETTINGS: Readonly<Record<string, Setting>> = {
     prepare: (world, value) => {
       const shop = world.applications.find(({ name }) => name === 'shop');
       const weightedAliases = value === 'canary' ? ['live'] : [];
+      if (shop === undefined) return;
       for (const side of SIDES)
-        shop?.services.functions
-          .find(shop.config[side], 'shop-write')
-          ?.annotate({ provisioned: PROVISIONED[side], weightedAliases });
+        findProvisionedFunction(shop, side)?.annotate({ provisioned: PROVISIONED[side], weightedAliases });
     },
   }),
   /** `muster init` drafts the fence's listener for a replica behind a load balancer, unless that belongs to Kubernetes. */

@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Side } from '../../../core/base/side.ts';
+import { toMoveEstimate } from '../../../core/status/move.ts';
+import { describeEnd } from '../../../core/terminal/operation-screen.ts';
+import { PROVISIONED_CONCURRENCY } from '../../../sandbox/explorer/rules/provisioned.ts';
+import type { Scene } from '../../../sandbox/explorer/rules/rule.ts';
 import { PROVISIONED } from '../../../sandbox/explorer/settings/writer-settings.ts';
+import { readTruth } from '../../../sandbox/explorer/truth/truth.ts';
 import { sampleLoad as runReadiness } from '../../../sandbox/world/capacity.ts';
 import type { World } from '../../../sandbox/world/world.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
@@ -35,10 +40,6 @@ const listFindings = ({ world }: Story): readonly string[] =>
 async function tell(words: readonly ShapeWord[], play: (story: Story) => Promise<void>): Promise<void> {
   const config = buildShape(words);
   let calls: World['calls'] = [];
-  const prepare = (world: World): void => {
-    for (const side of ['home', 'standby'] as const)
-      findWrite(world, side)?.annotate({ provisioned: PROVISIONED[side] });
-  };
   const brokenRules = await tellStory(
     config,
     async (story) => {
@@ -46,7 +47,7 @@ async function tell(words: readonly ShapeWord[], play: (story: Story) => Promise
       await play(story);
       calls = story.world.calls;
     },
-    { prepare },
+    { setup: { provisioned: 'alias' } },
   );
 
   expect(brokenRules).toEqual([]);
@@ -76,6 +77,13 @@ test('with a read replica, the old region keeps its counts in tags until the fai
     await story.wait(2);
     expect(readWrite(story, 'home')).toEqual({ reserved: 0, ...RECORDED });
     expect(story.readSlack(Date.parse(move?.ended?.at ?? ''))).toMatch(new RegExp(`DONE.*${formatWarning(HOME)}`, 's'));
+
+    if (move?.ended === undefined) throw new Error('the move has not ended');
+    const inTerminal = [
+      toMoveEstimate(move.plan, move.facts).notices,
+      describeEnd(move, move.ended, story.world.config, move.ended.at).toDos,
+    ];
+    expect(inTerminal.map((lines) => lines.join().includes(formatWarning(HOME)))).toEqual([true, true]);
 
     expect(await story.ask('failback shop')).toContain(formatWarning(STANDBY));
     await story.attendUntil(({ steps }) => steps.has('switch-traffic'));
@@ -117,4 +125,56 @@ test('a count that Lambda refuses fails no move, is named by readiness, and retu
     await story.wait(1.5);
     expect(readWrite(story, 'home')).toEqual({ reserved: 40, ...PROVISIONED.home });
     expect(story.pages).toEqual([]);
+  }));
+
+test('no count is restored while a move stops its region, and each is after an abort', () =>
+  tell(['replica', 'lambda'], async (story) => {
+    // The call after the deletion hangs, so the function runs without its counts while the reconciler looks.
+    let isFailing = true;
+    story.world.rules.push(({ action, input }) =>
+      isFailing &&
+      action === 'PutFunctionConcurrency' &&
+      JSON.stringify(input).includes('shop-write-a') &&
+      findWrite(story.world, 'home')?.spec.tags
+        ? { kind: 'hang', latency_ms: 0 }
+        : undefined,
+    );
+    await story.ask('promote shop');
+    await story.attendUntil(({ steps }) => steps.has('fence'));
+    await story.wait(1.5);
+    expect(readWrite(story, 'home')).toEqual({ reserved: 40, ...RECORDED });
+    expect(story.world.calls.filter(({ action }) => action === 'PutProvisionedConcurrencyConfig')).toEqual([]);
+
+    isFailing = false;
+    await story.attendUntil(({ steps }) => steps.get('fence')?.status === 'done');
+    await story.people.attend('abort', 5);
+    await story.wait(2);
+    expect(readWrite(story, 'home')).toEqual({ reserved: 40, ...PROVISIONED.home });
+  }));
+
+test('a move that stops no function has no warning, and the explorer notices a count that stays away', () =>
+  tell(['aurora', 'lambda', 'stop'], async (story) => {
+    expect(await story.look('promote shop')).toMatch(/^(?!.*cannot be deployed).*switchover/is);
+
+    const failures: string[] = [];
+    const { world, app } = story;
+    const scene = {
+      stage: story,
+      world,
+      app,
+      setup: { provisioned: 'alias' },
+      fail: (text: string) => failures.push(text),
+    };
+    const { onEnd } = PROVISIONED_CONCURRENCY['provisioned-comes-back']?.(scene as unknown as Scene) ?? {};
+    const endWith = (tags: Record<string, string>): readonly string[] => {
+      findWrite(world, 'standby')?.annotate({ provisioned: {}, tags });
+      onEnd?.(readTruth(world, app), undefined);
+      return failures.splice(0);
+    };
+
+    expect(endWith({})).toEqual([expect.stringContaining('no tag has the count')]);
+    await story.wait(6);
+    expect(endWith({ 'muster:provisioned:live': '1' })).toEqual([expect.stringContaining('no finding says so')]);
+    await runReadiness(world);
+    expect(endWith({ 'muster:provisioned:live': '1' })).toEqual([]);
   }));

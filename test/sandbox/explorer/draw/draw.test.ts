@@ -147,7 +147,13 @@ test('functions meet tables, replicas and faults of Lambda’s API, in none of C
   expect(lambdaRuns.length / runs.length).toBeCloseTo(0.1, 1);
   expect(ciRuns.filter((run) => lambdaRuns.includes(run))).toEqual([]);
 
-  const wanted = [['store=table', 'counter=busy'], ['replica', 'isDisaster=true'], ['lambda-api-fails'], ['armed']];
+  const wanted = [
+    ['store=table', 'counter=busy'],
+    ['replica', 'isDisaster=true'],
+    ['lambda-api-fails'],
+    ['provisioned=alias'],
+    ['armed'],
+  ];
   const drawn = lambdaRuns.map(listFeatures);
   expect(wanted.filter((all) => !drawn.some((features) => all.every((one) => features.includes(one))))).toEqual([]);
 });
