@@ -24,6 +24,7 @@ const REFUSALS_WITH_WORK: readonly (RefusalCode | undefined)[] = [
   'no-standby-instance',
   'nothing-to-run',
   'record-not-movable',
+  'unsafe-move',
 ];
 
 /** Only the plan shows whether a running home's failing APIs suffice. Muster must not advise a move into a lost home. */

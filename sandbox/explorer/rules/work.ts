@@ -94,6 +94,12 @@ const LIMITS: Readonly<Record<string, Limit>> = {
     fate === 'waiting' &&
     item.region === stage.app.config.standby &&
     listMoves(stage, stage.now_ms()).length === 0,
+  /** A rescue goes on although one sender feeds both queues. Its plan has warned, and no job is forwarded. */
+  'shared-sender': ({ fate, item }, { stage }) =>
+    item.isInBothQueues === true &&
+    (fate === 'twice' || fate === 'waiting') &&
+    (isTakenOver(stage, stage.now_ms()) ||
+      listMoves(stage, stage.now_ms()).some(({ request }) => request.choices[0]?.facts.earlier?.unsafeMove)),
   /** Each receive during a fault counts towards the dead-letter queue, which Muster does not forward. */
   'dead-letters': ({ fate, received_ms = 0 }, { stage }) => fate === 'dead' && wasBroken(stage, received_ms),
 };

@@ -1,5 +1,6 @@
 import type { WorkerConfig } from '../../../core/base/config/schema.ts';
 import { EVENT_RULE } from '../../world/seed-workers.ts';
+import { connectSender, SENDERS } from '../work/senders.ts';
 import { define, inShop, oneIn } from './define-setting.ts';
 
 const RULE: WorkerConfig = {
@@ -22,6 +23,29 @@ export const WORK_SETTINGS = {
       const suffix = value === 'fifo' ? '.fifo' : '';
       return { queues: [{ home: `shop-jobs-use1${suffix}`, standby: `shop-jobs-usw2${suffix}` }] };
     }),
+  }),
+  /** A topic or a bucket brings the jobs. Only readiness finds that it feeds both queues, so it must have run. */
+  sender: define({
+    values: ['none', 'none', ...SENDERS],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (value, { queues, store, load }) =>
+      (queues === 'standard' || queues === 'delayed') &&
+      load !== 'unsampled' &&
+      (value !== 'bucket' || store === 'bucket' || store === 'both'),
+    prepare: (world, value) => {
+      for (const shop of world.applications.filter(({ name }) => name === 'shop'))
+        if (value !== 'none') connectSender(value, world, shop);
+    },
+  }),
+  /** One stack is deployed in both regions, so the queue's mapping is on in each. A shared sender would double every job. */
+  consumesInBoth: define({
+    values: oneIn(3),
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, { queues, workers, sender = 'own-topics' }) =>
+      queues !== undefined && workers !== 'service' && sender === 'own-topics',
+    seed: () => ({ areMappingsOnInBoth: true }),
   }),
   /** A rule for the application's own events is among its workers. */
   eventRule: define({

@@ -12,6 +12,8 @@ export interface Item extends Commit {
   readonly id: number;
   /** The FIFO group of a job. */
   readonly group?: string;
+  /** Its sender gives each region's queue a copy. */
+  readonly isInBothQueues?: true;
   readonly runs: Commit[];
   /** Why an event will never run. */
   dropped?: 'rule-off' | 'function-stopped' | 'retries-exhausted';

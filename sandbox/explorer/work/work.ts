@@ -10,6 +10,7 @@ import { tryCommit } from './consumers.ts';
 import { Events } from './events.ts';
 import type { Commit, Item } from './item.ts';
 import { Jobs } from './jobs.ts';
+import type { Sender } from './senders.ts';
 
 export interface WorkOptions {
   /** How long a request takes. It writes, sends its job and puts its event at its end. 3 s by default. */
@@ -18,6 +19,8 @@ export interface WorkOptions {
   readonly delay_s?: number;
   /** The queues that users fill, if muster.yaml does not list them. */
   readonly queues?: readonly QueuePair[];
+  /** What brings jobs to the first pair of queues, after `connectSender`. By default the code sends them itself. */
+  readonly sender?: Sender | undefined;
 }
 
 /**
@@ -61,7 +64,7 @@ export class Work {
     this.#world = world;
     this.#app = app;
     this.#options = options;
-    this.jobs = new Jobs(world, app, options.queues ?? app.config.queues ?? []);
+    this.jobs = new Jobs(world, app, options.queues ?? app.config.queues ?? [], options.sender);
     this.events = new Events(world, app);
     this.#tick();
   }

@@ -114,9 +114,10 @@ function wasReady({ name, config }: RunningApplication, at_ms: number, { world, 
   // Too few hosts still serve some users, and people can add more during the move.
   // So does a standby with one wrong address, and a promote may end the failure of a pod or a proxy.
   // A missing route or certificate fails only some requests, and a lost home fails them all.
+  // Jobs that run twice harm less than an outage that lasts.
   const failures = state?.findings
     .filter(({ verdict, entrance }) => verdict === 'fail' && entrance === undefined)
-    .filter(({ id }) => !/^(home-bucket|task-address|no-pod|unavailable-target) /.test(id))
+    .filter(({ id }) => !/^(home-bucket|task-address|no-pod|unavailable-target|unsafe-move) /.test(id))
     .filter(
       ({ checks, id }) => checks.join() !== 'deployments' || !new RegExp(`^failed \\S+@${config.home}$`).test(id),
     );
