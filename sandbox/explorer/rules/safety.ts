@@ -2,6 +2,7 @@ import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { servesBoth } from '../../../core/base/config/serves.ts';
 import { getSide, type Side } from '../../../core/base/side.ts';
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
+import { listMappings } from '../../../core/data/streams.ts';
 import { toEvents } from '../../../core/events/events.ts';
 import { hasReachedGoal } from '../../../core/operation/goal-state.ts';
 import { mayHaveMovedApplication } from '../../../core/operation/intent.ts';
@@ -103,9 +104,14 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
   'one-place-of-work': ({ stage, app, fail, countMinutes }) => {
     const twiceSince_ms = new Map<string, number>();
     return {
-      onSample: ({ at_ms, workers: all }, operation) => {
-        // Each event occurs in one region only, so its rule may be on in both. `work-runs-once` counts the events.
-        const workers = all.filter(({ name }) => name !== findEventRule(app.config)?.name);
+      onSample: ({ at_ms, servedIn, workers: all, writer }, operation) => {
+        // Each event occurs in one region only, so its rule may be on in both. So may a queue's mapping, until a move leaves
+        // jobs at home. `work-runs-once` counts both.
+        const isAway = (writer ?? servedIn.join()) === app.config.standby;
+        const consumers = isAway || app.config.queues === undefined ? [] : listMappings(app.config);
+        const workers = all.filter(
+          ({ name }) => ![findEventRule(app.config), ...consumers].some((one) => one?.name === name),
+        );
         for (const { name, regions } of workers) {
           if (
             regions.length < 2 ||

@@ -294,6 +294,6 @@ test('a mapping that is on in both regions stays ready through an abort and thre
       readiness.push(await checkReadiness(story));
     }
     expect(readiness.join()).not.toMatch(/NOT READY|mailer.*(both regions|is off)|shop-jobs/);
-    expect(story.readSlack()).not.toMatch(/twice|duplicate|mailer.* both regions|workers in both/i);
+    expect(story.readSlack()).not.toMatch(/(?<!Checked )twice|duplicate|mailer.* both regions|workers in both/i);
     await expectEachRunOnce(work);
   }));

@@ -56,3 +56,19 @@ test.each([
   const forwarded = stage.work?.jobs.items.filter(({ region, runs }) => runs.some((one) => one.region !== region));
   expect(forwarded?.length).toBeGreaterThan(200);
 });
+
+test.each([
+  [{ consumesInBoth: true }, false, ['succeeded'], []],
+  [{ sender: 'one-topic' }, false, [], []],
+  [{ sender: 'bucket', store: 'bucket' }, true, ['succeeded'], ['shared-sender']],
+])('with %j, and a lost home: %s, a move ends as %j', async (settings, isDisaster, outcomes, excuses) => {
+  const setup = { workers: 'event-source-mapping', queues: 'standard', ...settings };
+  const run = parseRun({ seed: 'work', setup, acts: [{ isDisaster, notice_min: 6 }] });
+  if (typeof run === 'string') throw new Error(run);
+  const target = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };
+  const { failures, neededExcuses, stage } = await playRun(target, run, loadWithDirectTransport);
+
+  expect(failures).toEqual([]);
+  expect(stage.listOperations().map(({ ended }) => ended?.outcome)).toEqual(outcomes);
+  expect(neededExcuses).toEqual(excuses);
+});
