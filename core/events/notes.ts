@@ -1,5 +1,16 @@
 import type { FailureCause } from '../base/observed.ts';
 
+/** What the reconciler has seen of a dead-letter queue since a move. */
+export interface DeadLetters {
+  readonly arn: string;
+  /** The most jobs that it had beyond its count before the move. Undefined if it could not be read. */
+  readonly count: number | undefined;
+  /** True if there is no count from before the move, so that `count` includes older jobs. */
+  readonly mayBeOlder?: true;
+  /** True if it has been emptied since. */
+  readonly isEmpty?: true;
+}
+
 /** What the reconciler has seen of the jobs in a queue of `region`, which the application has left. */
 export interface JobsNote {
   readonly kind: 'jobs';
@@ -15,8 +26,8 @@ export interface JobsNote {
   readonly cause: string | undefined;
   /** True if jobs may have left the queue without following. */
   readonly mayLackJobs: boolean;
-  /** The jobs that have become dead letters since the request, if any. */
-  readonly dead?: { readonly arn: string; readonly count: number } | undefined;
+  /** Absent if no job has died, or if the queue has no dead-letter queue. */
+  readonly dead?: DeadLetters | undefined;
   /** False if the note only updates the numbers, and gets no line in the thread. */
   readonly isNews: boolean;
   readonly words: string;

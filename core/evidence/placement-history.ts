@@ -38,8 +38,8 @@ export interface RecordedPlacement {
   /** The last `verify.healthUrl` that passed when requested through the application's public DNS name. */
   readonly passedUrl?: string;
   readonly successes?: SuccessHistory;
-  /** When a resolver was last seen to lead to the standby. */
-  readonly standbyUsedAt?: string;
+  /** The last time in which a resolver was seen to lead to the standby (standby-visit.ts). */
+  readonly standbyVisit?: { readonly since: string; readonly lastSeenAt: string };
   /** The standby passed at the watch's previous observation, and has missed one probe since. */
   readonly isFirstStandbyMiss?: true;
 }

@@ -2,7 +2,8 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { findMoveJobs, findMoveWithJobs, mayJobsWait } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
-import { formatList } from '../wording/block-kit.ts';
+import { formatList, quoteText } from '../wording/block-kit.ts';
+import { listRedriveAdvice } from '../wording/jobs.ts';
 
 /** Jobs wait in the region that the application has left, or Muster does not know that none do. */
 export interface JobsFollowUp {
@@ -11,6 +12,8 @@ export interface JobsFollowUp {
   readonly region: string;
   /** Plain sentences on what people must do. Empty if Muster needs no help. */
   readonly tasks: readonly string[];
+  /** How to redrive dead letters. Unlike `tasks`, these have commands, and must not be quoted. */
+  readonly redrives: readonly string[];
 }
 
 export function listJobsFollowUps(
@@ -32,5 +35,13 @@ export function listJobsFollowUps(
           `${fix} in muster.yaml, and deploy. Until then, jobs in ${formatList(unsent, 3)} stay in ${jobs.from}, and by default expire after 4 days.`,
         ]),
   ];
-  return [{ kind: 'jobs', operation: move.id, region: jobs.from, tasks }];
+  return [
+    { kind: 'jobs', operation: move.id, region: jobs.from, tasks, redrives: listRedriveAdvice(jobs).slice(0, 2) },
+  ];
 }
+
+/** Returns what people must do, for Slack. Empty if Muster needs no help. */
+export const listJobsInstructions = ({ tasks, redrives }: JobsFollowUp): readonly string[] => [
+  ...tasks.map((task) => quoteText(task, 600)),
+  ...redrives,
+];

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import type { Side } from '../base/side.ts';
-import type { JobsNote } from '../events/notes.ts';
+import type { DeadLetters, JobsNote } from '../events/notes.ts';
 import { keepsOwnJobs } from '../plan/job-notices.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
@@ -21,7 +21,17 @@ export interface QueueJobs {
   readonly queue: string;
   readonly isListed: boolean;
   /** Undefined until the reconciler has counted the queue. */
-  readonly note: (JobsNote & { readonly at: string }) | undefined;
+  readonly note: DatedJobsNote | undefined;
+}
+
+export type DatedJobsNote = JobsNote & { readonly at: string };
+
+/** What the next note about a queue needs to know of the earlier ones. */
+export interface JobsNotes {
+  readonly count: number;
+  readonly last: DatedJobsNote;
+  /** The newest note that people were told. */
+  readonly news: DatedJobsNote | undefined;
 }
 
 /** Returns whether the application is in the move's target. It is not after an abort, or after a move back by hand. */
@@ -48,10 +58,23 @@ export function findMoveWithJobs(newestFirst: readonly Operation[]): Operation |
 }
 
 /** Returns the notes about the queues in the region that the move has vacated, oldest first. */
-export function listJobsNotes(move: Operation): readonly NonNullable<QueueJobs['note']>[] {
+function listJobsNotes(move: Operation): readonly DatedJobsNote[] {
   const region = isInTarget(move) ? move.plan.from : move.plan.to;
   return move.notes.flatMap(({ at, note }) => (note.kind === 'jobs' && note.region === region ? { ...note, at } : []));
 }
+
+export function summarizeJobsNotes(move: Operation, queue: string): JobsNotes | undefined {
+  const notes = listJobsNotes(move).filter((note) => note.queue === queue);
+  const last = notes.at(-1);
+  return last && { count: notes.length, last, news: notes.findLast(({ isNews }) => isNews) };
+}
+
+/**
+ * Returns the counts from before a move. Undefined if its release knew no dead letters. None are counted for such a move,
+ * because a note changes its report's hash.
+ */
+export const findEarlierDeadLetters = (move: Operation | undefined): Readonly<Record<string, number>> | undefined =>
+  move?.request.choices[0]?.facts.deadLetters;
 
 /**
  * Returns the state of a move's jobs, or undefined if it has no queue. `deployedApp` has the queues that people have
@@ -78,5 +101,14 @@ export function findMoveJobs(move: Operation, deployedApp?: ApplicationConfig): 
   return isInTarget(move) ? { from, to, queues } : { from: to, to: from, queues };
 }
 
+/** Returns each dead-letter queue once, because queues may share one. */
+export const listDeadLetters = ({ queues }: MoveJobs): readonly DeadLetters[] => [
+  ...new Map(queues.flatMap(({ note }) => (note?.dead ? [[note.dead.arn, note.dead] as const] : []))).values(),
+];
+
+export const awaitsRedrive = (dead: DeadLetters | undefined): dead is DeadLetters =>
+  dead?.count !== undefined && !dead.isEmpty;
+
+/** Dead letters wait too, because Muster forwards them once people have redriven them. */
 export const mayJobsWait = (jobs: MoveJobs | undefined): jobs is MoveJobs =>
-  jobs?.queues.some(({ note }) => note?.state !== 'followed') === true;
+  jobs?.queues.some(({ note }) => note?.state !== 'followed' || awaitsRedrive(note.dead)) === true;

@@ -1,13 +1,11 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { servesBoth } from '../base/config/serves.ts';
 import { mayMove } from '../base/mode.ts';
-import { ok } from '../base/result.ts';
 import { getSide, type Side } from '../base/side.ts';
 import { formatCount } from '../base/units.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import { listStores } from '../data/stores.ts';
 import type { Topology } from './placement/topology.ts';
-import type { PlanResult } from './plan.ts';
 
 interface Way {
   readonly from: string;
@@ -42,11 +40,4 @@ export function listJobNotices(
   const jobs =
     waitingJobs?.region === from ? formatCount(waitingJobs.count, 'job waits', 'jobs wait') : 'Jobs may wait';
   return [`${jobs} in ${from}. Those that are left after the move follow to ${to} within minutes.`];
-}
-
-/** Records the older dead letters, so that the move is not blamed for them. Its hash stays the same. Pure. */
-export function withDeadLetterCounts(result: PlanResult, { waitingJobs }: Topology): PlanResult {
-  const { deadLetters = {} } = waitingJobs ?? {};
-  if (!result.ok || Object.keys(deadLetters).length === 0) return result;
-  return ok({ ...result.value, facts: { ...result.value.facts, deadLetters } });
 }

@@ -1,6 +1,10 @@
+import type { JobObstacle } from '../aws/queues.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getOtherSide, type Side } from '../base/side.ts';
+import { listFindingSubjects } from '../checks/finding-ids.ts';
+import type { Readiness } from '../events/readiness.ts';
+import type { StandbyVisit } from '../evidence/standby-visit.ts';
 import { RECENT_OPERATION_COUNT } from '../ledger/operation-index.ts';
 import { isMoveUnderWay } from '../operation/intent.ts';
 import { findMoveJobs, findMoveWithJobs, getVacatedSide, mayJobsWait } from '../operation/jobs.ts';
@@ -8,10 +12,11 @@ import type { Operation } from '../operation/operation.ts';
 import { secondsSince } from '../operation/waiting.ts';
 import { doJobsFollow } from '../plan/job-notices.ts';
 
-/** The way that jobs must go. */
-export interface JobRoute {
-  /** The move that has left them. Undefined if DNS alone has led users to the standby. */
-  readonly move: Operation | undefined;
+/** The way that jobs must go, and what has left them: a move, or a visit of users whom DNS alone led to the standby. */
+export type JobRoute = Way &
+  ({ readonly move: Operation; readonly visit?: never } | { readonly move?: never; readonly visit: StandbyVisit });
+
+interface Way {
   readonly from: Side;
   readonly to: Side;
   /** Whether a message that was sent at this time is a drill's test job. */
@@ -20,6 +25,9 @@ export interface JobRoute {
 
 /** The longest time for which SQS keeps a message (API reference, SetQueueAttributes). */
 const MAX_RETENTION_S = 14 * 86_400;
+
+export const mayStillBeQueued = (sentAt: string | undefined, now_ms: number): boolean =>
+  sentAt !== undefined && secondsSince(sentAt, now_ms) <= MAX_RETENTION_S;
 
 const isDrill = ({ plan }: Operation): boolean => KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back';
 
@@ -36,26 +44,43 @@ export function findJobRoute(
   newestFirst: readonly Operation[],
   app: ApplicationConfig,
   now_ms: number,
-  standbyUsedAt?: string,
+  visit?: StandbyVisit,
 ): JobRoute | undefined {
   const move = findMoveWithJobs(newestFirst);
   const from = move === undefined ? 'standby' : getVacatedSide(move);
   if (newestFirst.some(isMoveUnderWay) || !doJobsFollow(app, from)) return undefined;
   const way = { from, to: getOtherSide(from) };
-  if (from === 'home') return { ...way, move, isOfDrill: () => false };
+  if (move !== undefined && from === 'home') return { ...way, move, isOfDrill: () => false };
 
-  const isRecent = (at: string | undefined): boolean => secondsSince(at, now_ms) <= MAX_RETENTION_S;
   const isOfDrill = (sent_ms: number): boolean => newestFirst.some((one) => isDrill(one) && wasRunningAt(one, sent_ms));
   if (move !== undefined) {
     const returnedAt = [move.ended, move.home.fenceLifted, move.home.intentBlocked].flatMap((event) => event?.at ?? []);
     const mayHaveDrilled = mayIncludeDrill(newestFirst.slice(0, newestFirst.indexOf(move)));
-    if (isRecent(returnedAt.toSorted().at(-1)) && (!mayHaveDrilled || mayJobsWait(findMoveJobs(move, app))))
-      return { ...way, move, isOfDrill };
+    const isRecent = mayStillBeQueued(returnedAt.toSorted().at(-1), now_ms);
+    if (isRecent && (!mayHaveDrilled || mayJobsWait(findMoveJobs(move, app)))) return { ...way, move, isOfDrill };
   }
 
-  if (standbyUsedAt === undefined || !isRecent(standbyUsedAt)) return undefined;
-  if (mayIncludeDrill(newestFirst.filter(({ request }) => request.draftedAt > standbyUsedAt))) return undefined;
-  return { ...way, move: undefined, isOfDrill };
+  if (visit === undefined || !mayStillBeQueued(visit.lastSeenAt, now_ms)) return undefined;
+  if (mayIncludeDrill(newestFirst.filter(({ request }) => request.draftedAt > visit.lastSeenAt))) return undefined;
+  return { ...way, visit, isOfDrill };
+}
+
+/**
+ * Returns why DNS alone forwards nothing from a queue. No one has approved that, and if the queue had jobs before users
+ * came, one failed health check would run them all.
+ */
+export function findHoldAfterVisit(
+  app: ApplicationConfig,
+  queue: string,
+  findings: Readiness['findings'],
+): JobObstacle | undefined {
+  const isAccepted = app.readiness?.accept?.some(({ name }) => name === queue);
+  if (isAccepted || !listFindingSubjects(findings, 'standby-jobs').includes(queue)) return undefined;
+  return {
+    cause: `Muster holds them back, because the queue had jobs before users came, and ${app.home} may have run the same`,
+    fix: `Delete those that must not run. Then add ${queue} to readiness.accept in muster.yaml, and deploy`,
+    mayPass: false,
+  };
 }
 
 function wasRunningAt({ request, ended }: Operation, at_ms: number): boolean {

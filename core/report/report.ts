@@ -22,7 +22,7 @@ import { getExecutedPlan } from '../steps/promote-database/executed-plan.ts';
 import { getAwayFromHomeSince } from '../steps/report/failback-summary.ts';
 import { describeFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
-import { formatJobs } from '../wording/jobs.ts';
+import { formatJobs, listRedriveAdvice } from '../wording/jobs.ts';
 import { formatLoss } from '../wording/loss.ts';
 import { formatResourceInRegion, formatResourceValue } from '../wording/resources.ts';
 import {
@@ -81,7 +81,7 @@ export function buildReport(
         ? null
         : { outcome: ended.outcome, why: ended.why, at: ended.at, ...wording.result(operation, ended) },
     ...(ended?.report?.data === undefined ? {} : { data: ended.report.data }),
-    ...(jobs && { jobs: formatJobs(jobs) }),
+    ...(jobs && { jobs: [formatJobs(jobs), ...listRedriveAdvice(jobs)].join(' ') }),
     ...(ended?.leftJobs && { jobs: listDrillJobs(operation).join(' ') }),
     checks: listReportChecks(operation),
     drift: listDriftRows(ended),

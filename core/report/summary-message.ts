@@ -1,11 +1,13 @@
 import { formatCount } from '../base/units.ts';
 import { isArmedRequest } from '../operation/armed.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../operation/drill-growth.ts';
+import { findMoveJobs } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
 import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
 import { getAwsWait_s } from '../steps/report/aws-share.ts';
 import { formatBold, quotePerson, quoteText } from '../wording/block-kit.ts';
 import { isUpperBoundOnly } from '../wording/figures.ts';
+import { listRedriveAdvice } from '../wording/jobs.ts';
 import {
   capitalize,
   formatDuration,
@@ -102,6 +104,7 @@ function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operati
     ...lines,
     `*Writes lost:* ${formatMeasuredLoss(operation)}.`,
     ...formatJobsLines([operation]),
+    ...listRedriveAdvice(findMoveJobs(operation)),
     `*Targets:* ${verdictTexts.join('. ')}.`,
   ];
 }

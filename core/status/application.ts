@@ -23,7 +23,6 @@ import {
   withoutRebuildAdvice,
 } from '../flows/follow-ups.ts';
 import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../operation/intent.ts';
-import { findMoveJobs } from '../operation/jobs.ts';
 import { type Location, locateApplication } from '../operation/location.ts';
 import { findApprovedRound, type Operation } from '../operation/operation.ts';
 import { withPlannedStop } from '../operation/planned-stop.ts';
@@ -45,7 +44,6 @@ import { toPlacement } from '../plan/placement/to-placement.ts';
 import type { Topology } from '../plan/placement/topology.ts';
 import { isOutage, summarizeUsers } from '../plan/placement/users.ts';
 import { isMove, type PlanResult } from '../plan/plan.ts';
-import { findJobRoute } from '../reconciler/job-route.ts';
 import { getPhase } from '../slack/messages/state.ts';
 import { diagnoseUsers } from '../steps/diagnosis/doubts.ts';
 import { findLastWriter } from '../steps/promote-database/last-writer.ts';
@@ -53,7 +51,6 @@ import { getAwayFromHomeSince } from '../steps/report/failback-summary.ts';
 import { findLastMove } from '../steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../steps/verify/detached-database.ts';
 import { explainStandingHold } from '../watch/armed/decide.ts';
-import { formatJobs } from '../wording/jobs.ts';
 import type {
   ApplicationState,
   ApplicationStatus,
@@ -66,6 +63,7 @@ import { buildDatabaseStatus, isReplicating } from './database.ts';
 import { buildEntranceStatus } from './entrances.ts';
 import { buildFenceStatus, limitFenceToMode } from './fence.ts';
 import { buildHomeStatus, buildUsersStatus, toRepairsField } from './health.ts';
+import { toJobsField } from './jobs.ts';
 import {
   buildDrillsStatus,
   buildReadinessStatus,
@@ -265,7 +263,7 @@ export function buildApplicationStatus(
       isRebuilding,
       hasTwoWriters: twoWriters !== undefined,
     }),
-    ...toJobsField(recentOperations, app, input.now),
+    ...toJobsField(recentOperations, app, records, input.now),
     leftovers: listAllDrillLeftovers(recentOperations),
     unread: input.ledgerError ?? null,
     drills: records === undefined ? null : buildDrillsStatus(topology.application, config, records, input.now),
@@ -311,16 +309,6 @@ function toWatchedTopology(input: ApplicationStatusInput, config: Config, findin
     wereUsersPromoted: areUsersPromoted(recentOperations),
     isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
-}
-
-function toJobsField(
-  newestFirst: readonly Operation[],
-  app: ApplicationConfig,
-  now: string,
-): Pick<ApplicationStatus, 'jobs'> {
-  const route = findJobRoute(newestFirst, app, Date.parse(now));
-  const jobs = route?.move && findMoveJobs(route.move, app);
-  return jobs === undefined ? {} : { jobs: formatJobs(jobs) };
 }
 
 /** Corrects the ledger's follow-ups by what the status has observed. */

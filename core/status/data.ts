@@ -117,7 +117,7 @@ export interface ApplicationStatus extends RecordObstacles {
   readonly twoWriters?: string;
   /** The to-dos left by earlier moves, most dangerous first. */
   readonly followUps: readonly FollowUp[];
-  /** How many jobs have followed the last move, and whether others wait. Absent while Muster looks for none. */
+  /** How many jobs have followed users, and whether others wait. Absent while Muster looks for none. */
   readonly jobs?: string;
   /**
    * Whether users can write now, and in which regions. `outageSince` comes from the watch. `isUnconfirmed` means that

@@ -3,6 +3,7 @@ import type { Config } from '../base/config/schema.ts';
 import { isArmingFinding } from '../checks/finding-ids.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import { listStandbyFindings } from '../events/readiness.ts';
+import type { VisitJobs } from '../evidence/standby-visit.ts';
 import { isReadinessOutdated, type VerdictRecords } from '../evidence/verdict/verdict.ts';
 import type { Operation } from '../operation/operation.ts';
 import { findScheduledRehearsal, getNextRehearsal, type PassedDrill } from '../reminders/due.ts';
@@ -17,6 +18,7 @@ import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
  * single application.
  */
 export interface StatusLedgerRecords extends VerdictRecords {
+  readonly visitJobs?: VisitJobs;
   readonly drillEvents: readonly LedgerEvent[];
   /** The operations that may contain the last drill that passed, newest first. */
   readonly operations: readonly Operation[];

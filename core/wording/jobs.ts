@@ -1,21 +1,37 @@
 import { formatCount } from '../base/units.ts';
-import type { JobsNote } from '../events/notes.ts';
-import type { MoveJobs } from '../operation/jobs.ts';
+import type { DeadLetters } from '../events/notes.ts';
+import { awaitsRedrive, listDeadLetters, type MoveJobs } from '../operation/jobs.ts';
 import { formatUtc } from './text.ts';
 
 export const MISSING_JOBS_TEXT = 'Others may have expired, or may be in a dead-letter queue.';
 
-type DeadLetters = NonNullable<JobsNote['dead']>;
+export function formatDeadLetters({ arn, count, isEmpty, mayBeOlder }: DeadLetters): string {
+  const queue = `the dead-letter queue ${arn.split(':')[5]}`;
+  if (count === undefined) return `Muster could not count ${queue}.`;
 
-export const formatDeadLetters = ({ arn, count }: DeadLetters): string =>
-  `${formatCount(count, 'job has', 'jobs have')} FAILED into the dead-letter queue ${arn.split(':')[5]}.`;
+  const rest = isEmpty ? ' It is empty now.' : '';
+  if (mayBeOlder)
+    return `Muster found ${formatCount(count, 'job')} in ${queue}, which may be older than the move.${rest}`;
+  return `${formatCount(count, 'job has', 'jobs have')} FAILED into ${queue} since the request.${rest}`;
+}
 
-/** A redrive stays in its region, where the consumer that failed the jobs may still poll. */
-export const formatRedriveAdvice = ({ arn }: DeadLetters): string =>
-  `More may follow. Stop what reads the queue in ${arn.split(':')[3]}, then run \`aws sqs start-message-move-task --region ${arn.split(':')[3]} --source-arn ${arn}\`, and Muster forwards all of its jobs.`;
+/**
+ * Without a destination, a redrive returns each job to the queue that it came from (API reference,
+ * StartMessageMoveTask). The consumer that failed it may still poll there.
+ */
+export function formatRedriveAdvice({ arn }: DeadLetters, to: string): string {
+  const region = arn.split(':')[3];
+  return `To run every job in ${arn.split(':')[5]} again: \`aws sqs start-message-move-task --region ${region} --source-arn ${arn}\`. While the application is in ${to}, first stop what reads their queue in ${region}, and Muster forwards them.`;
+}
+
+export const listRedriveAdvice = (jobs: MoveJobs | undefined): readonly string[] =>
+  jobs === undefined
+    ? []
+    : listDeadLetters(jobs).flatMap((dead) => (awaitsRedrive(dead) ? formatRedriveAdvice(dead, jobs.to) : []));
 
 /** Returns plain sentences on how many jobs have followed, and whether others wait. */
-export function formatJobs({ from, to, queues }: MoveJobs): string {
+export function formatJobs(jobs: MoveJobs): string {
+  const { from, to, queues } = jobs;
   const notes = queues.flatMap(({ note }) => note ?? []);
   const sent = notes.reduce((sum, note) => sum + note.sent, 0);
   const waiting = notes.reduce((sum, note) => sum + (note.waiting ?? 0), 0);
@@ -26,9 +42,6 @@ export function formatJobs({ from, to, queues }: MoveJobs): string {
     return `${waiting === 0 ? 'none' : `about ${waiting.toLocaleString('en-US')}`} waited in ${from} at ${formatUtc(countedAt)}`;
   };
   const followed = sent === 0 ? '' : `${formatCount(sent, 'has', 'have')} followed to ${to}, and `;
-  // Queues may share a dead-letter queue.
-  const dead = new Map(
-    notes.flatMap((note) => (note.dead ? [[note.dead.arn, ` ${formatDeadLetters(note.dead)}`]] : [])),
-  );
-  return `${followed}${formatRest()}.${[...dead.values()].join('')}${notes.some(({ mayLackJobs }) => mayLackJobs) ? ` ${MISSING_JOBS_TEXT}` : ''}`;
+  const doubts = notes.some(({ mayLackJobs }) => mayLackJobs) ? [MISSING_JOBS_TEXT] : [];
+  return [`${followed}${formatRest()}.`, ...listDeadLetters(jobs).map(formatDeadLetters), ...doubts].join(' ');
 }

@@ -3,17 +3,27 @@ import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { buildAnyKeyArn } from './database-keys.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, scopeToModes } from './grant.ts';
 
-/** The right to count the jobs in the listed queues. Below the mode `move`, no job follows, so none is counted. */
-export const allowCountJobs = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantIfAnyResource({
-    sid: 'CountJobs',
-    actions: ['sqs:GetQueueUrl', 'sqs:GetQueueAttributes'],
-    isReadOnly: true,
-    resources: collectFromSides(scopeToModes(deployment, 'move'), SIDES, (app, side) =>
-      app.queues?.length ? [buildArn('sqs', app[side], '*')] : [],
-    ),
-    wildcardReason: 'muster.yaml does not name the dead-letter queues',
-  });
+/** The right to count the listed queues and their dead letters. Below the mode `move`, no job follows, so none is counted. */
+export function allowCountJobs(deployment: DeploymentTarget): readonly Grant[] {
+  const movable = scopeToModes(deployment, 'move');
+  return [
+    ...grantIfAnyResource({
+      sid: 'FindQueues',
+      actions: ['sqs:GetQueueUrl'],
+      isReadOnly: true,
+      resources: listQueueArns(movable),
+    }),
+    ...grantIfAnyResource({
+      sid: 'CountJobs',
+      actions: ['sqs:GetQueueAttributes'],
+      isReadOnly: true,
+      resources: collectFromSides(movable, SIDES, (app, side) =>
+        app.queues?.length ? [buildArn('sqs', app[side], '*')] : [],
+      ),
+      wildcardReason: 'muster.yaml does not name the dead-letter queues, and this shows no message',
+    }),
+  ];
+}
 
 /** The right to count the jobs that a drill has left. */
 export const allowCountStandbyJobs = (deployment: DeploymentTarget): readonly Grant[] =>

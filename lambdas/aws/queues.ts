@@ -4,6 +4,7 @@ import {
   ChangeMessageVisibilityBatchCommand,
   DeleteMessageBatchCommand,
   GetQueueAttributesCommand,
+  type GetQueueAttributesResult,
   GetQueueUrlCommand,
   type Message,
   ReceiveMessageCommand,
@@ -40,6 +41,8 @@ type JobFailures = ReadonlyMap<Job, QueueFailure>;
 
 export interface QueueClient {
   observe(): Promise<Result<QueueState, QueueFailure>>;
+  /** Returns how many jobs lie in the queue's dead-letter queue, or undefined if SQS does not say. */
+  countDeadLetters(arn: string): Promise<number | undefined>;
   receive(maxCount: number, hidden_s: number): Promise<Result<readonly Job[], QueueFailure>>;
   send(jobs: readonly Job[]): Promise<JobFailures>;
   delete(jobs: readonly Job[]): Promise<JobFailures>;
@@ -71,23 +74,28 @@ function toJob(
     // The sender's deduplication id will not do: two jobs may share it if they were sent over 5 minutes apart.
     ...(isFifo ? { MessageDeduplicationId: MessageId } : { DelaySeconds: 0 }),
   };
+  // SQS counts each attribute's name, type and value (developer guide, "Message metadata").
+  const parts = [Body, ...attributes.flatMap(([name, value]) => [name, ...Object.values(value)])];
   return {
     id: MessageId ?? randomUUID(),
     copy,
     receiptHandle: ReceiptHandle,
-    bytes: Buffer.byteLength(Body) + Buffer.byteLength(JSON.stringify(MessageAttributes ?? {})),
+    bytes: parts.reduce((sum, part) => sum + Buffer.byteLength(part ?? ''), 0),
     fifoGroup: isFifo ? MessageGroupId : undefined,
     sent_ms: Number(SentTimestamp),
   };
 }
 
-/** Returns how many jobs lie in a queue's dead-letter queue. Undefined if it has none, or that cannot be read. */
-export async function countDeadLetters(
-  { deadLetterArn: arn }: QueueState,
-  openQueue: (name: string) => QueueClient,
-): Promise<{ readonly arn: string; readonly count: number } | undefined> {
-  const result = arn === undefined ? undefined : await openQueue(arn.split(':')[5] ?? '').observe();
-  return arn !== undefined && result?.ok ? { arn, count: result.value.total } : undefined;
+const COUNT_NAMES = [
+  'ApproximateNumberOfMessages',
+  'ApproximateNumberOfMessagesNotVisible',
+  'ApproximateNumberOfMessagesDelayed',
+] as const;
+
+/** Returns undefined if the answer lacks a number. */
+function sumCounts(attributes: GetQueueAttributesResult['Attributes']): number | undefined {
+  const counts = COUNT_NAMES.map((name) => Number(attributes?.[name]));
+  return counts.every(Number.isInteger) ? counts.reduce((sum, count) => sum + count) : undefined;
 }
 
 /** Returns a function that opens a region's queues by name. They share one SDK client, because each costs CPU time. */
@@ -147,19 +155,25 @@ export function createQueueClients(region: string, options: ClientOptions): (nam
         if (!result.ok) return result;
 
         const { Attributes = {} } = result.value;
-        const visible = Number(Attributes.ApproximateNumberOfMessages);
-        const total =
-          visible +
-          Number(Attributes.ApproximateNumberOfMessagesNotVisible) +
-          Number(Attributes.ApproximateNumberOfMessagesDelayed);
-        if (Number.isNaN(total)) return err({ region, code: undefined, mayPass: true, isOfMessage: false });
+        const total = sumCounts(Attributes);
+        if (total === undefined) return err({ region, code: undefined, mayPass: true, isOfMessage: false });
         return ok({
-          visible,
+          visible: Number(Attributes.ApproximateNumberOfMessages),
           total,
           retention_s: Number(Attributes.MessageRetentionPeriod),
           policy: Attributes.Policy ?? '',
           deadLetterArn: /arn:[^"]+/.exec(Attributes.RedrivePolicy ?? '')?.[0],
         });
+      },
+
+      async countDeadLetters(arn) {
+        // A dead-letter queue has its source's account and region (developer guide, "Using dead-letter queues"), so
+        // Muster needs no right to look up other queues.
+        const result = await call((sourceUrl) => {
+          const QueueUrl = sourceUrl?.replace(/[^/]+$/, arn.split(':')[5] ?? '');
+          return getSqs().send(new GetQueueAttributesCommand({ QueueUrl, AttributeNames: [...COUNT_NAMES] }));
+        });
+        return result.ok ? sumCounts(result.value.Attributes) : undefined;
       },
 
       async receive(MaxNumberOfMessages, VisibilityTimeout) {

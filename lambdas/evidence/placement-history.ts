@@ -15,6 +15,7 @@ import {
   shouldRecordPlacement,
   updateRoutingHistory,
 } from '../../core/evidence/placement-history.ts';
+import { trackStandbyVisit } from '../../core/evidence/standby-visit.ts';
 import { addSuccesses } from '../../core/plan/health/redirects.ts';
 import { findRegionChosenByHand } from '../../core/plan/placement/moved-by-hand.ts';
 import type { Placement } from '../../core/plan/placement/placement.ts';
@@ -121,9 +122,8 @@ export async function recordPlacement(
       const passedUrl = hasPassed ? healthUrl : previous?.passedUrl;
       const successes = addSuccesses(previous?.successes, app, placement);
       recorded = { ...recorded, ...(passedUrl && { passedUrl }), ...(successes && { successes }) };
-      const { dns } = placement;
-      const standbyUsedAt = dns.known && dns.value.includes(app.standby) ? placement.at : previous?.standbyUsedAt;
-      if (standbyUsedAt !== undefined) recorded = { ...recorded, standbyUsedAt };
+      const standbyVisit = trackStandbyVisit(previous, placement, app.standby);
+      if (standbyVisit !== undefined) recorded = { ...recorded, standbyVisit };
       if (isFirstMiss(previous, placement, app.standby)) recorded = { ...recorded, isFirstStandbyMiss: true };
     }
     if (isArmed) recorded = { ...recorded, ...updateRoutingHistory(previous, placement) };

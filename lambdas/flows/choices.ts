@@ -7,7 +7,7 @@ import { getMoveRules } from '../../core/data/kinds.ts';
 import type { PlanChoice } from '../../core/events/events.ts';
 import type { WatchedTopology } from '../../core/plan/assessment/watch-findings.ts';
 import { withStoppedWorkers } from '../../core/plan/capacity/stopped-workers.ts';
-import { withDeadLetterCounts } from '../../core/plan/job-notices.ts';
+import { withDeadLetterCounts } from '../../core/plan/dead-letters.ts';
 import { withLeftBehind } from '../../core/plan/left-behind.ts';
 import { markAsLiveDrill } from '../../core/plan/live-drill.ts';
 import { hashPlan, type PlanResult } from '../../core/plan/plan.ts';
@@ -38,7 +38,7 @@ export function planChoices(
       choice,
       hashTerms(terms, hashText),
     );
-    const warned = withStoppedWorkers(withDeadLetterCounts(planResult, topology), app, topology);
+    const warned = withStoppedWorkers(withDeadLetterCounts(planResult, app, topology), app, topology);
     const allowed = withRequestRefusals(isLiveDrill ? markAsLiveDrill(warned) : warned, app, topology);
     return toPlanChoice(choice, withLeftBehind(withReadinessWarnings(allowed, topology), topology, app));
   };

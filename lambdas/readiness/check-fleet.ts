@@ -17,6 +17,7 @@ import { sampleFleetLoad } from '../../core/readiness/load.ts';
 import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../core/readiness/ready.ts';
 import { type ApplicationReads, listUnansweredReads } from '../../core/readiness/repeat.ts';
 import { listServicesSuspendedByMuster } from '../../core/readiness/suspended-services.ts';
+import { findJobRoute } from '../../core/reconciler/job-route.ts';
 import { mayRestoreBePending } from '../../core/reconciler/provisioned.ts';
 import { findLastWriter } from '../../core/steps/promote-database/last-writer.ts';
 import { findDisarmingFinding } from '../../core/watch/armed/holding-findings.ts';
@@ -27,11 +28,11 @@ import { describeMeans } from '../checks/means.ts';
 import { loadDrillResults } from '../evidence/drill-results.ts';
 import { readArmedHomeLostSince, readLostRegions, readRegionChosenByHand } from '../evidence/placement-history.ts';
 import { getLatestReadiness, READINESS_HISTORY_LENGTH, toReadinessSnapshots } from '../evidence/readiness-history.ts';
+import { readStandbyVisit } from '../evidence/standby-visit.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { tryIdleWrite } from '../plan/idle-write.ts';
-import { readJobRoute } from '../reconciler/job-route.ts';
 import { requireChannelAccess } from '../slack/channel-access.ts';
 import { connectSlack } from '../slack/connect.ts';
 import { AccountReaders, READINESS_RETRY } from './accounts.ts';
@@ -100,7 +101,7 @@ export async function checkFleetReadiness(
       // verdict names that one cause, where the checks for an application at home would list each of them.
       const isIntendedInStandby = (chosenRegion ?? getRunningRegion(app, operations)) === app.standby;
 
-      const jobRoute = await readJobRoute(ledger, { name: appName, app, operations }, startedAt_ms);
+      const jobRoute = findJobRoute(operations, app, startedAt_ms, await readStandbyVisit(ledger, appName, app));
 
       const { applications: fleet, deployment } = config;
       const previousState = getLatestReadiness(history);

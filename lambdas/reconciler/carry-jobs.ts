@@ -1,6 +1,7 @@
 import { chooseBatch, type QueueFailure } from '../../core/aws/queues.ts';
 import type { Job, QueueClient } from '../aws/queues.ts';
 import { createLimiter } from '../base/limiter.ts';
+import { createByteBudget } from './byte-budget.ts';
 
 /** The seconds of a run after which no batch is begun, and no copy is sent. The function times out after a minute. */
 const RECEIVE_UNTIL_S = 30;
@@ -9,83 +10,128 @@ const SEND_UNTIL_S = 35;
 const RECEIVED_FOR_S = 60;
 /** Covers the next run, which may begin two minutes later. */
 const HELD_FOR_S = 180;
-const MAX_HELD_BATCHES = 10;
-/** The batches that all queues together have in flight. Each takes a socket, and up to 10 MiB. */
+
+/** The batches that all queues together have in flight. Each takes a socket. */
 const LOOP_COUNT = 12;
 const batches = createLimiter(LOOP_COUNT);
+
+/** SQS's largest message (API reference, SendMessage). Nothing tells a job's size before it is received. */
+const MAX_JOB_BYTES = 1024 * 1024;
+/** For all queues together. The SDK and the garbage that waits for its collection take several times as much. */
+const withBytesInFlight = createByteBudget(42 * MAX_JOB_BYTES);
+const MAX_HELD_BYTES = 20 * MAX_JOB_BYTES;
+/** For each queue, because a run retries them one after the other. */
+const MAX_HELD_BATCHES = 10;
+/** More than a run can forward. They take about 5 MB. */
+const MAX_COPIED_IDS = 50_000;
 
 /**
  * Jobs that Muster has received, and could not finish. It keeps them hidden, and tries again from its memory, because
  * each further receive would bring them closer to the dead-letter queue. If that memory is lost, they become visible.
  */
-export interface HeldBatch {
+interface HeldBatch {
+  readonly key: string;
   readonly jobs: readonly Job[];
   readonly until_ms: number;
 }
+const heldBatches = new Set<HeldBatch>();
 
 /** The jobs whose copy was accepted, until they are deleted. Only the deletion is repeated, also after another receive. */
 const copiedIds = new Set<string>();
 const isCopied = ({ id }: Job): boolean => copiedIds.has(id);
 
-interface Carry {
+/** Forgets the oldest ids, because Muster never sees a job again that has expired, or that someone else has deleted. */
+function rememberCopy({ id }: Job): void {
+  copiedIds.add(id);
+  if (copiedIds.size <= MAX_COPIED_IDS) return;
+
+  const [oldestId = ''] = copiedIds;
+  copiedIds.delete(oldestId);
+}
+
+const sumBytes = (jobs: readonly Job[]): number => jobs.reduce((sum, { bytes }) => sum + bytes, 0);
+
+/** Returns the batches that are held for a queue. */
+export const listHeldBatches = (key: string): readonly HeldBatch[] =>
+  [...heldBatches].filter((batch) => batch.key === key);
+
+/** Forgets the batches that may become visible during this run, also those of queues that are no longer forwarded. */
+export function forgetExpiredBatches(runStart_ms: number): void {
+  for (const batch of heldBatches) if (batch.until_ms <= runStart_ms + RECEIVED_FOR_S * 1000) heldBatches.delete(batch);
+}
+
+interface Transfer {
+  /** Names the source queue in Muster's memory. */
+  readonly key: string;
   readonly source: QueueClient;
   readonly target: QueueClient;
   readonly visibleCount: number;
   readonly batchSize: number;
-  readonly held: readonly HeldBatch[];
   readonly isOfDrill: (sent_ms: number) => boolean;
   readonly runStart_ms: number;
 }
 
-interface CarryResult {
+interface TransferResult {
   sent: number;
   drillJobCount: number;
   readonly failures: QueueFailure[];
-  readonly held: HeldBatch[];
 }
 
 /** Moves messages until the queue is empty, or the run's time is up. A message is deleted only after its copy was accepted. */
-export async function carryJobs(carry: Carry): Promise<CarryResult> {
-  const { source, visibleCount, batchSize, runStart_ms } = carry;
-  const result: CarryResult = { sent: 0, drillJobCount: 0, failures: [], held: [] };
+export async function forwardJobs(transfer: Transfer): Promise<TransferResult> {
+  const { key, source, visibleCount, batchSize, runStart_ms } = transfer;
+  const result: TransferResult = { sent: 0, drillJobCount: 0, failures: [] };
   let failedBatchCount = 0;
   let receivedCount = 0;
 
-  /** Returns whether more messages are likely to wait. */
-  const carryNext = (maxCount: number): Promise<boolean> =>
-    batches.run(async () => {
-      if (Date.now() > runStart_ms + RECEIVE_UNTIL_S * 1000) return false;
-      const received = await source.receive(maxCount, RECEIVED_FOR_S);
-      const failures = received.ok ? await carryBatch(received.value, carry, result) : [received.failure];
-      const count = received.ok ? received.value.length : 0;
-      recordFailures(failures);
-      receivedCount += count;
-      return count === maxCount || (count > 0 && receivedCount < visibleCount);
-    });
   const recordFailures = (failures: readonly QueueFailure[]): void => {
     result.failures.push(...failures);
     if (failures.some(({ isOfMessage }) => !isOfMessage)) failedBatchCount += 1;
   };
 
-  for (const { jobs } of carry.held.filter(({ until_ms }) => until_ms > runStart_ms + RECEIVED_FOR_S * 1000))
-    recordFailures(await batches.run(() => carryBatch(jobs, carry, result)));
+  /** Returns whether more messages are likely to wait. */
+  const forwardNext = (maxCount: number): Promise<boolean> =>
+    runBatch(maxCount * MAX_JOB_BYTES, async (shrinkTo) => {
+      if (Date.now() > runStart_ms + RECEIVE_UNTIL_S * 1000) return false;
+      const received = await source.receive(maxCount, RECEIVED_FOR_S);
+      const jobs = received.ok ? received.value : [];
+      shrinkTo(sumBytes(jobs));
+      receivedCount += jobs.length;
 
-  // One message tries the way first, so that a refusal costs the others no receive.
-  if (failedBatchCount > 0 || visibleCount === 0 || !(await carryNext(1)) || failedBatchCount > 0) return result;
+      recordFailures(received.ok ? await forwardBatch(jobs, transfer, result) : [received.failure]);
+      return jobs.length === maxCount || (jobs.length > 0 && receivedCount < visibleCount);
+    });
+
+  for (const batch of listHeldBatches(key))
+    await runBatch(sumBytes(batch.jobs), async () => {
+      const isStillHeld = heldBatches.delete(batch);
+      if (isStillHeld) recordFailures(await forwardBatch(batch.jobs, transfer, result));
+    });
+  if (failedBatchCount > 0 || visibleCount === 0) return result;
+
+  // Every receive counts towards a message's `maxReceiveCount`. If the target queue refuses sends, receiving whole
+  // batches would push all of them towards the dead-letter queue. So forward a single message first, as a probe.
+  const mayHaveMore = await forwardNext(1);
+  if (!mayHaveMore || failedBatchCount > 0) return result;
 
   const loop = async (): Promise<void> => {
-    while (failedBatchCount < LOOP_COUNT && (await carryNext(batchSize)));
+    // A receive from an empty queue takes a second, and should not keep a whole batch's bytes from other queues.
+    for (let hasMore = true; hasMore && failedBatchCount < LOOP_COUNT; )
+      hasMore = await forwardNext(receivedCount === visibleCount ? 1 : batchSize);
   };
   await Promise.all(Array.from({ length: Math.min(LOOP_COUNT, Math.ceil(visibleCount / 50)) }, loop));
   return result;
 }
 
+const runBatch: typeof withBytesInFlight = (bytes, task) => batches.run(() => withBytesInFlight(bytes, task));
+
 /** Sends the jobs of one receive in their order, deletes those that were accepted, and holds the others. */
-async function carryBatch(
+async function forwardBatch(
   jobs: readonly Job[],
-  { source, target, isOfDrill, runStart_ms }: Carry,
-  result: CarryResult,
+  transfer: Transfer,
+  result: TransferResult,
 ): Promise<readonly QueueFailure[]> {
+  const { source, target, isOfDrill, runStart_ms } = transfer;
   const failures: QueueFailure[] = [];
   const realJobs = jobs.filter(({ sent_ms }) => !isOfDrill(sent_ms));
   result.drillJobCount += jobs.length - realJobs.length;
@@ -94,7 +140,7 @@ async function carryBatch(
   while (unsent.length > 0 && Date.now() < runStart_ms + SEND_UNTIL_S * 1000) {
     const batch = chooseBatch(unsent);
     const refusals = await target.send(batch);
-    for (const job of batch) if (!refusals.has(job)) copiedIds.add(job.id);
+    for (const job of batch) if (!refusals.has(job)) rememberCopy(job);
     result.sent += batch.length - refusals.size;
     failures.push(...refusals.values());
 
@@ -103,11 +149,20 @@ async function carryBatch(
   }
 
   const undeleted = await source.delete(jobs.filter(isCopied));
-  const left = jobs.filter((job) => !isCopied(job) || undeleted.has(job));
+  const unfinished = jobs.filter((job) => !isCopied(job) || undeleted.has(job));
   for (const job of jobs) if (!undeleted.has(job)) copiedIds.delete(job.id);
-  const until_ms = Date.now() + HELD_FOR_S * 1000;
-  // All or none, because the first job of a FIFO group must not come after the held ones.
-  if (left.length > 0 && result.held.length < MAX_HELD_BATCHES && (await source.hide(left, HELD_FOR_S)).size === 0)
-    result.held.push({ jobs: left, until_ms });
+  if (unfinished.length > 0) await hold(unfinished, transfer);
   return [...failures, ...undeleted.values()];
+}
+
+/** Holds all of the jobs or none, because the first job of a FIFO group must not come after the held ones. */
+async function hold(jobs: readonly Job[], { key, source }: Transfer): Promise<void> {
+  const heldBytes = sumBytes([...heldBatches].flatMap((batch) => batch.jobs));
+  if (listHeldBatches(key).length >= MAX_HELD_BATCHES || heldBytes + sumBytes(jobs) > MAX_HELD_BYTES) return;
+
+  // Added before the call, so that the batches beside it see its bytes.
+  const batch = { key, jobs, until_ms: Date.now() + HELD_FOR_S * 1000 };
+  heldBatches.add(batch);
+  const refusals = await source.hide(jobs, HELD_FOR_S);
+  if (refusals.size > 0) heldBatches.delete(batch);
 }

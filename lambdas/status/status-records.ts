@@ -3,8 +3,10 @@ import { toEvents } from '../../core/events/events.ts';
 import type { VerdictRecords } from '../../core/evidence/verdict/verdict.ts';
 import { RECENT_OPERATION_COUNT } from '../../core/ledger/operation-index.ts';
 import type { Operation } from '../../core/operation/operation.ts';
+import { findJobsVisit } from '../../core/reconciler/visit-news.ts';
 import { isPassedDrill } from '../../core/reminders/open-issues.ts';
 import type { StatusLedgerRecords } from '../../core/status/ledger-records.ts';
+import { readVisitJobs } from '../evidence/standby-visit.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { readLiveRecords } from '../ledger/live-records.ts';
 import { loadBackToPassedDrill } from '../reminders/passed-drill.ts';
@@ -28,7 +30,10 @@ export async function loadStatusRecords(
   const hasLastDrill =
     recentOperations.length < RECENT_OPERATION_COUNT ||
     recentOperations.slice(0, RECENT_OPERATION_COUNT).some((operation) => isPassedDrill(operation, config));
+  const app = config.applications[application];
+  const visit = app && findJobsVisit(verdictRecords.watched, app, Date.now());
   return {
+    ...(visit && { visitJobs: await readVisitJobs(ledger, application, visit) }),
     drillEvents,
     operations: hasLastDrill ? recentOperations : await loadBackToPassedDrill({ config, ledger }, application),
     ...verdictRecords,

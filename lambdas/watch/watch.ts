@@ -41,6 +41,7 @@ import { awaitPageAndPost } from './page-failure.ts';
 import { awaitAndRecordChecks } from './record-outcome.ts';
 import { observeDataAdvice, watchTwoWriters } from './watch-databases.ts';
 import { type ObservedTarget, watchEntrances } from './watch-entrances.ts';
+import { watchJobs } from './watch-jobs.ts';
 import { watchOldClients } from './watch-old-clients.ts';
 import { watchReadinessRuns } from './watch-readiness.ts';
 import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
@@ -153,6 +154,7 @@ async function watchApplication(target: WatchTarget, getSample: GetSample, clien
     getSample(0).then(({ placement }) => watchOldClients(target, placement)),
     getSample(0).then(({ placement }) => watchSetBack(target, placement)),
     getSample(0).then(({ placement }) => watchWorkers(target, placement)),
+    getSample(0).then((sample) => watchJobs(target, sample)),
     watchWriter(target, getSample),
   ]);
   if (armedResult.status === 'fulfilled' && armedResult.value !== undefined)

@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { JobsNote } from '../../core/events/notes.ts';
 import type { Operation } from '../../core/operation/operation.ts';
+import type { PlanFacts } from '../../core/plan/plan.ts';
 import { fenceStepDone, noReturnAt, operationEnded } from '../lambdas/reconciler/operations.ts';
 import { approvedOperation, buildPlanAndFacts, buildTerms, eventAt, getShop, HOME } from './fixture.ts';
 
@@ -27,4 +28,10 @@ export function jobsNoted(seconds: number, change: Partial<JobsNote> = {}): Time
     { type: 'step-noted', by: 'muster:reconciler', data: { step: 'close', note: { ...note, ...change } } },
     seconds,
   );
+}
+
+/** Returns the move as if its request had recorded these facts too. */
+export function withFacts(move: Operation, facts: Partial<PlanFacts>): Operation {
+  const choices = move.request.choices.map((choice) => ({ ...choice, facts: { ...choice.facts, ...facts } }));
+  return { ...move, request: { ...move.request, choices } } as Operation;
 }

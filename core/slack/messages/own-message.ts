@@ -1,4 +1,5 @@
 import { isGroupRound } from '../../operation/groups/groups.ts';
+import { awaitsRedrive } from '../../operation/jobs.ts';
 import { getCurrentRound, type Operation } from '../../operation/operation.ts';
 import { listPausedSteps } from './state.ts';
 import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread-events.ts';
@@ -16,6 +17,6 @@ export function needsOwnMessage(operation: Operation): boolean {
     home.intentBlocked !== undefined ||
     SNAPSHOT_STATES_NEEDING_PEOPLE.includes(home.rescue?.state ?? '') ||
     notes.some(({ note }) => note.kind === 'scaling-bounds-refused' || note.kind === 'set-back') ||
-    notes.some(({ note }) => note.kind === 'jobs' && note.state === 'blocked')
+    notes.some(({ note }) => note.kind === 'jobs' && (note.state === 'blocked' || awaitsRedrive(note.dead)))
   );
 }

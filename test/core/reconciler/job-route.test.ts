@@ -85,3 +85,27 @@ test('only a job that reached the standby during a drill is a test job', () => {
   expect(listVerdicts([{ ...DRILL, ended: undefined }, FAILBACK])).toEqual([false, true, true, true]);
   expect(listVerdicts([DRILL, PROMOTE])).toEqual([false, false, false, false]);
 });
+
+const VISIT = { since: timeAt(500), lastSeenAt: timeAt(560), isHomeLost: false };
+const draftedAt = (operation: Operation, seconds: number): Operation => ({
+  ...operation,
+  request: { ...operation.request, draftedAt: timeAt(seconds) },
+});
+
+test.each<[string, readonly Operation[], number, boolean]>([
+  ['at once', [], 0, true],
+  ['after 13 days', [], 13, true],
+  ['after 15 days', [], 15, false],
+  ['if a drill came before it', [draftedAt(DRILL, 100), draftedAt(SETTLED_FAILBACK, 0)], 0, true],
+  ['if a drill came after it', [draftedAt(DRILL, 570)], 0, false],
+  ['during a stay', [PROMOTE], 0, false],
+  ['during a move', [buildFencedPromote([noReturnAt(80)])], 0, false],
+])('whether a visit by DNS alone sends jobs home %s', (_, operations, days, doesSend) => {
+  const route = findJobRoute(operations, SHOP_WITH_QUEUE, timeAt_ms(600 + days * DAY_S), VISIT);
+  expect(route?.visit !== undefined && route.to === 'home').toBe(doesSend);
+});
+
+test('after a drill, the dead letters of a failback still follow once they are redriven', () => {
+  const failback = toFailback(buildPromote([jobsNoted(450, { region: STANDBY, dead: { arn: 'arn', count: 3 } })]));
+  expect(findJobRoute([DRILL, failback], SHOP_WITH_QUEUE, timeAt_ms(600))?.from).toBe('standby');
+});

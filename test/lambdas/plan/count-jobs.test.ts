@@ -29,6 +29,31 @@ test.each([
   expect(waitingJobs).toEqual(expected);
 });
 
+const withDeadLetterQueue = (name: string) => ({
+  Attributes: { ...COUNTED.Attributes, RedrivePolicy: `{"deadLetterTargetArn":"arn:aws:sqs:${HOME}:1:${name}"}` },
+});
+
+test.each([
+  ['refuses', () => clientError('AccessDenied')],
+  ['hangs', () => new Promise<object>(() => undefined)],
+])('a dead-letter queue that %s gets no count, and costs no other count', async (_, answer) => {
+  vi.useFakeTimers();
+  const empty = { Attributes: Object.fromEntries(Object.keys(COUNTED.Attributes).map((name) => [name, '0'])) };
+  const queues = ['empty', 'broken'].map((name) => ({ home: name, standby: name }));
+  fakeAws({
+    GetQueueUrl: ({ QueueName }: { QueueName: string }) => ({ QueueUrl: `https://sqs/1/${QueueName}` }),
+    GetQueueAttributes: ({ QueueUrl }: { QueueUrl: string }) => {
+      if (QueueUrl.endsWith('/empty-dlq')) return empty;
+      return QueueUrl.endsWith('/broken-dlq') ? answer() : withDeadLetterQueue(`${QueueUrl.split('/').at(-1)}-dlq`);
+    },
+  });
+
+  const pending = withWaitingJobs({ ...APP, queues }, 'home', Promise.resolve(buildTopology('healthy')));
+  await vi.advanceTimersByTimeAsync(10_000);
+  const { waitingJobs, deadLetters } = await pending;
+  expect([waitingJobs?.count, deadLetters]).toEqual([246, { [`arn:aws:sqs:${HOME}:1:empty-dlq`]: 0 }]);
+});
+
 test('a rescue does not wait for the count', async () => {
   vi.useFakeTimers();
   const hang = () => new Promise<object>(() => undefined);

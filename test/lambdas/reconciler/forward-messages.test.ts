@@ -1,22 +1,14 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { JobsNote } from '../../../core/events/notes.ts';
-import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { forwardMessages } from '../../../lambdas/reconciler/forward-messages.ts';
-import { AwsError, type Call } from '../../../simulator/aws/service.ts';
 import type { Queue } from '../../../simulator/aws/services/sqs/queue.ts';
-import { createSqs } from '../../../simulator/aws/services/sqs/sqs.ts';
-import type { Clock } from '../../../simulator/clock.ts';
 import { seeded } from '../../../simulator/random.ts';
 import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
 import { buildFencedPromote } from '../../core/jobs.ts';
 import { AT_HOME, AWAY } from '../../core/placed.ts';
 import { clientError, fakeAws, listInputs, timeoutError } from '../aws.ts';
 import { stubPlacement } from '../stub-placement.ts';
-import { approvedAt, fenceStepDone, noReturnAt, operationEnded, timeAt_ms } from './operations.ts';
-import { setUpReconciler } from './set-up-reconciler.ts';
-
-const PROMOTED = [...approvedAt(60), fenceStepDone('fenced', 70), noReturnAt(80), operationEnded('succeeded', 400)];
-const START_S = 500;
+import { operationEnded, timeAt_ms } from './operations.ts';
+import { addJobs, listBodies, START_S, setUp } from './set-up-queues.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['Date'], now: timeAt_ms(START_S) });
@@ -25,77 +17,6 @@ afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
 });
-
-/** A long poll on an empty queue passes its time at once. */
-const clock = {
-  now_ms: () => Date.now(),
-  after: (delay_ms: number, wake: () => void) => {
-    vi.setSystemTime(Date.now() + delay_ms);
-    queueMicrotask(wake);
-    return { cancel: () => undefined };
-  },
-} as Clock;
-
-let queueCount = 0;
-
-/** Sets up a promoted application, whose queues are the simulator's. A job becomes a dead letter after three receives. */
-async function setUp({ isFifo = false } = {}) {
-  const random = seeded('queues');
-  const sqs = createSqs({ clock, random, accountId: '111122223333', identities: { principalArn: () => '' } });
-  // The forwarder remembers each queue by its name.
-  queueCount += 1;
-  const name = `orders-${queueCount}${isFifo ? '.fifo' : ''}`;
-  const deadLetters = sqs.seedQueue(HOME, `dead-${name}`);
-  const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: deadLetters.arn, maxReceiveCount: 3 });
-  const [home, standby] = [sqs.seedQueue(HOME, name, 0, { RedrivePolicy }), sqs.seedQueue(STANDBY, name)];
-
-  /** `after` is thrown although the call has had its effect. */
-  const faults: Record<string, { before?: Error; after?: Error } | undefined> = {};
-  const answers = Object.entries(sqs.service.operations).map(([action, operation]) => [
-    action,
-    async (input: object, { region }: { region: string }) => {
-      try {
-        const fault = faults[`${region} ${action}`];
-        const answer = fault?.before ?? (await operation(input, { region, clock, random } as Call));
-        return fault?.after ?? answer;
-      } catch (error) {
-        return error instanceof AwsError ? clientError(error.code) : error;
-      }
-    },
-  ]);
-  const calls = fakeAws(Object.fromEntries(answers));
-  stubPlacement(AWAY);
-
-  const { world, listNewEvents, setTime } = await setUpReconciler(PROMOTED, START_S);
-  const app = { ...getShop(), queues: [{ home: name, standby: name }] };
-  const loadHistory = async () => ({ name: 'shop', app, ...(await loadRecentOperations(world.ledger, 'shop')) });
-
-  /** Runs the forwarder once a minute. */
-  const run = async (minutes = 1): Promise<void> => {
-    for (let minute = 0; minute < minutes; minute += 1) {
-      const now_ms = Date.now();
-      setTime(now_ms);
-      const results = await forwardMessages([await loadHistory()], { ...world, now_ms }, Promise.resolve());
-      expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
-      vi.setSystemTime(now_ms + 61_000);
-    }
-  };
-  const listNotes = (): JobsNote[] =>
-    listNewEvents().flatMap(({ type, data }) => (type === 'step-noted' && data.note.kind === 'jobs' ? data.note : []));
-  const listNews = (): string[] => listNotes().flatMap(({ isNews, words }) => (isNews ? words : []));
-
-  return { home, standby, deadLetters, faults, calls, world, loadHistory, run, listNotes, listNews };
-}
-
-const listBodies = (queue: Queue): string[] => queue.list().map(({ body }) => body);
-
-/** Adds `job-0` and so on. In a FIFO queue, they are dealt to the groups in turn. */
-function addJobs(queue: Queue, count: number, groupCount = 3): string[] {
-  return Array.from({ length: count }, (_, index) => {
-    const order = queue.isFifo && { MessageGroupId: `g${index % groupCount}`, MessageDeduplicationId: `${index}` };
-    return queue.send({ MessageBody: `job-${index}`, ...order }).body;
-  });
-}
 
 const listByGroup = (messages: ReturnType<Queue['list']>) =>
   ['g0', 'g1', 'g2'].map((name) => messages.flatMap(({ body, group }) => (group === name ? body : [])));
@@ -428,4 +349,26 @@ test('100 applications have fewer calls in flight than a host has sockets', asyn
   await forwardMessages(histories, world, Promise.resolve());
   expect(listInputs(calls, 'ReceiveMessage')).toHaveLength(100);
   expect(mostOpen).toBeLessThan(50);
+});
+
+test('a binary attribute counts with its length, so that small jobs share a call', async () => {
+  const { home, standby, calls, run } = await setUp();
+  const blob = { DataType: 'Binary', BinaryValue: new Uint8Array(90_000).fill(200) };
+  for (let count = 0; count < 11; count += 1) home.send({ MessageBody: 'x', MessageAttributes: { blob } } as never);
+
+  await run();
+  expect(standby.list()).toHaveLength(11);
+  expect(listInputs(calls, 'SendMessageBatch')).toHaveLength(2);
+});
+
+test('if SQS throttles two in five deletions and hidings, no job is copied twice', async () => {
+  const { home, standby, faults, run } = await setUp();
+  const bodies = addJobs(home, 600);
+  const random = seeded('throttling');
+  const get = () => (random.next() < 0.4 ? { before: clientError('RequestThrottled') } : undefined);
+  for (const action of ['DeleteMessageBatch', 'ChangeMessageVisibilityBatch'])
+    Object.defineProperty(faults, `${HOME} ${action}`, { get });
+
+  await run(40);
+  expect([listBodies(standby).toSorted(), home.isEmpty]).toEqual([bodies.toSorted(), true]);
 });

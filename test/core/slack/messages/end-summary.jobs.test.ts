@@ -75,6 +75,29 @@ test('once jobs have followed, every view says how many', () => {
   expect(views.slack).toMatch(/\*Writes lost:\* none\.\n.*Muster knows of nothing else/s);
 });
 
+const DEAD_ARN = 'arn:aws:sqs:us-east-1:111122223333:orders_dead_letters';
+const REDRIVE = `aws sqs start-message-move-task --region us-east-1 --source-arn ${DEAD_ARN}`;
+
+test.each([
+  [{ count: 64 }, '64 jobs have FAILED into the dead-letter queue orders_dead_letters since the request.', true],
+  [
+    { count: 7, mayBeOlder: true },
+    'found 7 jobs in the dead-letter queue orders_dead_letters, which may be older',
+    true,
+  ],
+  [{ count: 64, isEmpty: true }, 'orders_dead_letters since the request. It is empty now.', false],
+  [{ count: undefined }, 'Muster could not count the dead-letter queue orders_dead_letters.', false],
+] as const)('every view has the dead letters %o, and the redrive while it is due', (dead, text, isRedriveDue) => {
+  const views = renderViews(buildPromote([jobsNoted(450, { dead: { arn: DEAD_ARN, ...dead } })]));
+
+  for (const [name, view] of Object.entries(views)) {
+    const plain = view.replaceAll('\\_', '_');
+    expect(plain, name).toContain(text);
+    expect(plain.includes(REDRIVE), name).toBe(isRedriveDue);
+    expect(plain, name).not.toMatch(/writes lost:\*? none(?!, but)/i);
+  }
+});
+
 test('a group adds up its jobs, for each home region', () => {
   const [move, other] = [buildPromote([jobsNoted(450)]), buildPromote([jobsNoted(450, { region: 'eu-west-1' })])];
 

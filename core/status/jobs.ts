@@ -1,0 +1,40 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { mayMove } from '../base/mode.ts';
+import { findMoveJobs } from '../operation/jobs.ts';
+import type { Operation } from '../operation/operation.ts';
+import { findJobRoute } from '../reconciler/job-route.ts';
+import { findJobsVisit, formatUnforwardedJobs, formatVisitJobs, haveUsersLeft } from '../reconciler/visit-news.ts';
+import { formatJobs } from '../wording/jobs.ts';
+import type { ApplicationStatus } from './data.ts';
+import type { StatusLedgerRecords } from './ledger-records.ts';
+
+/** Returns the status's line about jobs, unless Muster looks for none. Pure. */
+export function toJobsField(
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+  records: StatusLedgerRecords | undefined,
+  now: string,
+): Pick<ApplicationStatus, 'jobs'> {
+  const jobs = formatJobsStatus(newestFirst, app, records ?? {}, Date.parse(now));
+  return jobs === undefined ? {} : { jobs };
+}
+
+function formatJobsStatus(
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+  { watched, visitJobs, readinessCheckedAt = '' }: Partial<StatusLedgerRecords>,
+  now_ms: number,
+): string | undefined {
+  const visit = findJobsVisit(watched, app, now_ms);
+  if (!mayMove(app)) {
+    // The next run of readiness counts the queues, and warns if jobs wait.
+    const isUncounted = watched && visit && haveUsersLeft(watched, app) && visit.lastSeenAt > readinessCheckedAt;
+    return isUncounted ? formatUnforwardedJobs(app) : undefined;
+  }
+
+  const route = findJobRoute(newestFirst, app, now_ms, visit);
+  if (route === undefined) return undefined;
+  if (route.move === undefined) return formatVisitJobs(app, visitJobs);
+  const jobs = findMoveJobs(route.move, app);
+  return jobs && formatJobs(jobs);
+}
