@@ -117,6 +117,8 @@ export class StreamMapping {
       this.transitions.push({ from_ms, to_ms: this.#world.clock.now_ms() });
       this.#settings.enabled = enabled;
       this.#state = enabled ? 'Enabled' : 'Disabled';
+      // `LastModified` is also the time of the last change of state (API reference, GetEventSourceMapping).
+      this.#modified_ms = this.#world.clock.now_ms();
       if (enabled) for (const shard of this.#shards) shard.resume();
     });
   }
