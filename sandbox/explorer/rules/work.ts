@@ -1,3 +1,4 @@
+import { getSide } from '../../../core/base/side.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { CallRecord } from '../../../simulator/aws/faults.ts';
 import { findKeptDatabase, MINUTE_MS, movesUsers, type Stage } from '../stage.ts';
@@ -9,8 +10,13 @@ import { findApproval_ms, type Rule } from './rule.ts';
 const FOLLOW_MINUTES = 8;
 /** Longer than a consumer needs to give a job up, or a fence to stop a region that has woken. */
 const AFTERMATH_MS = 10 * MINUTE_MS;
+/** An event that is older when its database stops has had its first try. */
+const EVENT_DELIVERY_MS = 5_000;
 /** The answers after which a caller knows that its call has had no effect. */
 const REFUSAL = /Throttl|Kms|AccessDenied|ServiceUnavailable/;
+
+/** Where Muster must not forward, it hands the jobs to people. Any other obstacle leaves them Muster's duty. */
+const TOLD_PATTERN = /Muster forwards none with|Muster holds them back|its jobs would run twice/;
 
 const WORDS: Readonly<Partial<Record<Fate, string>>> = {
   twice: 'ran twice',
@@ -59,6 +65,42 @@ function isAfterBake(stage: Stage, { at_ms, region }: Item): boolean {
   return at_ms >= parseTime_ms(move.steps.get('verify')?.endedAt) + stage.app.config.bake_minutes * MINUTE_MS;
 }
 
+/** Returns whether an event was made as a move took the writer from its region, whose code knows no other database. */
+function isAtWriterMove(stage: Stage, { at_ms, region }: Item): boolean {
+  if (stage.app.writesThrough() !== 'own-cluster') return false;
+  return listMoves(stage, stage.now_ms()).some(({ plan, steps }) => {
+    const { acts = [], endedAt } = steps.get('promote-database') ?? {};
+    const called_ms = parseTime_ms(acts.find(({ act }) => act.kind === 'move-writer')?.at);
+    return plan.from === region && at_ms >= called_ms - EVENT_DELIVERY_MS && at_ms <= parseTime_ms(endedAt);
+  });
+}
+
+/**
+ * Returns whether a job ran on the database that an approved move has given up: shortly before that region's loss or
+ * the move, or after them, until a fence could have stopped the region.
+ */
+function ranOnAbandonedDatabase(stage: Stage, { runs: [run] }: Item): boolean {
+  if (run === undefined) return false;
+  return listMoves(stage, stage.now_ms()).some((move) => {
+    const { ended, plan, request } = move;
+    const givesUp = plan.forced || findKeptDatabase(plan) !== undefined;
+    if (!givesUp || plan.from !== run.writer) return false;
+
+    // With `keep`, people give up all that was written since the two databases parted.
+    const isAfterStart =
+      findKeptDatabase(plan) !== undefined ||
+      run.at_ms >= findTroubleStart_ms(stage, parseTime_ms(request.requestedAt)) - AFTERMATH_MS;
+    return isAfterStart && (run.at_ms <= parseTime_ms(ended?.at) + AFTERMATH_MS || wasBroken(stage, run.at_ms));
+  });
+}
+
+/** Returns when the loss or the fault began that lasted at this instant, or else the instant. */
+function findTroubleStart_ms(stage: Stage, at_ms: number): number {
+  const lastChange = stage.regionChanges.findLast((change) => change.at_ms <= at_ms);
+  const faults = stage.faultSpans.filter(({ from_ms, to_ms }) => from_ms <= at_ms && at_ms <= to_ms);
+  return Math.min(lastChange?.serves === false ? lastChange.at_ms : at_ms, ...faults.map(({ from_ms }) => from_ms));
+}
+
 /** What a limit may use: the run, and the instants at which a call of SQS may have had an effect that Muster missed. */
 interface Evidence {
   readonly stage: Stage;
@@ -69,16 +111,14 @@ type Limit = (judged: Judged, evidence: Evidence) => boolean;
 
 /** The known limits of forwarding and of a rule under `workers`. Nothing else excuses a job or an event. */
 const LIMITS: Readonly<Record<string, Limit>> = {
-  /** The rule's function fails three times beside a database that has just stopped taking writes. */
+  /** The rule's function fails three times beside a database that has just stopped taking writes, or during a fault. */
   'last-events': ({ item }, { stage }) =>
-    item.dropped === 'retries-exhausted' &&
-    (stage.app.writesThrough() === 'own-cluster' || wasBroken(stage, item.at_ms + 5000)),
+    item.dropped === 'retries-exhausted' && (isAtWriterMove(stage, item) || wasBroken(stage, item.at_ms + 5000)),
   /** Early traffic or a health check brings users before their region's rule is on. */
   'early-users': ({ item }, { stage }) => item.dropped === 'rule-off' && isAheadOfMove(stage, item),
   'late-users': ({ item }, { stage }) => item.dropped === 'rule-off' && isAfterBake(stage, item),
   /** Home's consumers wake with it, or they ran just before its loss. Their writes are lost rows. */
-  'stale-database': ({ fate }, { stage }) =>
-    fate === 'stale' && stage.listOperations().some(({ plan }) => plan.forced || findKeptDatabase(plan) !== undefined),
+  'stale-database': ({ fate, item }, { stage }) => fate === 'stale' && ranOnAbandonedDatabase(stage, item),
   /** SQS accepted a copy, and then lost its answer or failed to delete the original. */
   'unconfirmed-copy': ({ kind, fate, item }, { stage, doubts_ms }) => {
     const last_ms = item.runs.at(-1)?.at_ms ?? 0;
@@ -88,12 +128,6 @@ const LIMITS: Readonly<Record<string, Limit>> = {
     const wasInDoubt = doubts_ms.some((at_ms) => item.at_ms <= at_ms && at_ms <= last_ms);
     return kind === 'job' && fate === 'twice' && (didDeletesFail || wasInDoubt);
   },
-  /** A health check or the records led users to the standby. Muster reads no queue of an application that has never moved. */
-  'never-moved': ({ kind, fate, item }, { stage }) =>
-    kind === 'job' &&
-    fate === 'waiting' &&
-    item.region === stage.app.config.standby &&
-    listMoves(stage, stage.now_ms()).length === 0,
   /** A rescue goes on although one sender feeds both queues. Its plan has warned, and no job is forwarded. */
   'shared-sender': ({ fate, item }, { stage }) =>
     item.isInBothQueues === true &&
@@ -111,11 +145,24 @@ const formatItems = (all: readonly Judged[], { kind, fate, item }: Judged): stri
   return `${count} ${kind}s ${WORDS[fate]}. The first was made in ${item.region}${item.dropped ? ` (${item.dropped})` : ''}`;
 };
 
-/** Returns the jobs that have waited for too long although nothing keeps them. */
+/** Returns whether the channel says that jobs stay in a region, in a message about one of its queues. */
+function werePeopleTold({ app, world }: Stage, region: string): boolean {
+  const names = (app.config.queues ?? []).map((pair) => pair[getSide(app.config, region)]);
+  return world.slack.workspace.messages
+    .in(world.config.slack.channel)
+    .some(({ text }) => TOLD_PATTERN.test(text) && names.some((name) => text.includes(`${name} in ${region}`)));
+}
+
+/** Returns the jobs that have waited for too long although nothing keeps them, and of which no one has heard. */
 function listStranded(stage: Stage, work: Work): readonly Judged[] {
   if (isTakenOver(stage, stage.now_ms())) return [];
   const limit_ms = stage.now_ms() - FOLLOW_MINUTES * MINUTE_MS;
-  return work.judge().filter(({ kind, fate, item }) => kind === 'job' && fate === 'waiting' && item.at_ms < limit_ms);
+  const { standby } = stage.app.config;
+  const areToldOfStandby = werePeopleTold(stage, standby);
+  return work.judge().filter(({ kind, fate, item }) => {
+    const isKnown = areToldOfStandby && item.region === standby;
+    return kind === 'job' && fate === 'waiting' && item.at_ms < limit_ms && !isKnown;
+  });
 }
 
 /** Returns what has gone wrong for good. Whatever people have done, no job may vanish or run twice. */
