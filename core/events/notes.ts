@@ -159,6 +159,13 @@ export type Note =
   /** After a skipped `scale-out`, AWS has accepted the service's count. `capacity-reached` follows when the tasks run. */
   | { readonly kind: 'capacity-set'; readonly service: string }
   | { readonly kind: 'capacity-reached'; readonly service: string; readonly running: number }
+  /** What became of services that Muster had stopped, and muster.yaml no longer lists. `commands` start those that it could not. */
+  | {
+      readonly kind: 'removed-services';
+      readonly region: string;
+      readonly words: string;
+      readonly commands: readonly string[];
+    }
   | { readonly kind: 'scaling-bounds-set' }
   | ({ readonly kind: 'scaling-bounds-refused'; readonly service: string } & FailureCause)
   /** Application Auto Scaling's response to new bounds. `says` is the error, and is absent on success. */

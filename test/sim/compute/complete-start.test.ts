@@ -108,3 +108,84 @@ test('a rescue that has to start the standby lets no user in before every functi
   });
   expect(brokenRules).toEqual([]);
 });
+
+const without = (removed: string): readonly string[] => API.filter((name) => name !== removed);
+
+test('a failback starts a function and a service that muster.yaml no longer lists', async () => {
+  const tell = async (story: Story): Promise<void> => {
+    await leaveLostHome(story);
+    expect(await story.world.updates.deploy()).toEqual({ ok: true });
+
+    await story.run('failback shop');
+    await story.wait(2);
+    expect(listStoppedAtHome(story, [...API, 'export'])).toEqual([]);
+    expect(story.world.lambda.find(HOME, 'pay')?.spec.reservedConcurrency).toBe(200);
+    expect(story.readSlack()).toContain('Muster has started export, pay in us-east-2');
+    expect(story.readSlack()).not.toContain('can run in');
+  };
+  const redeploys = () => buildKiosk({ api: without('pay') });
+  expect(await tellStory(buildKiosk({ admin: ['export'], api: API }), tell, { redeploys })).toEqual([]);
+});
+
+test('if Muster may no longer start a removed function, people get its name and the command', async () => {
+  const tell = async (story: Story): Promise<void> => {
+    await leaveLostHome(story);
+    await story.world.updates.deploy();
+    await refuseStart(story, 'refund', 'AccessDeniedException');
+
+    await story.ask('failback shop');
+    await story.attendUntil(({ notes }) => notes.some(({ note }) => note.kind === 'removed-services'));
+    await story.wait(0.1);
+    expect(story.readSlack()).toMatch(
+      /Muster cannot start refund in us-east-2.*\s+`*aws lambda delete-function-concurrency --region us-east-2 --function-name refund/,
+    );
+
+    story.world.lambda.find(HOME, 'refund')?.reserve(undefined);
+    await story.people.attend('approve', 10);
+    await story.wait(0.1);
+    expect(story.readSlack()).toContain('*Do this now:* check that refund can run in us-east-2');
+  };
+  expect(await tellStory(buildKiosk(), tell, { redeploys: () => buildKiosk({ api: without('refund') }) })).toEqual([]);
+});
+
+test('a home that people unfence gets back its removed functions, except one that they had stopped themselves', async () => {
+  const tell = async (story: Story): Promise<void> => {
+    story.world.lambda.find(HOME, 'help')?.reserve(0);
+    await leaveLostHome(story);
+    await story.world.updates.deploy();
+
+    await story.run('unfence shop');
+    await story.wait(3);
+    expect(listStoppedAtHome(story)).toEqual(['help']);
+  };
+  expect(await tellStory(buildKiosk(), tell, { redeploys: () => buildKiosk({ api: API.slice(0, 5) }) })).toEqual([]);
+});
+
+test('a failback starts a removed service of ECS once users have moved, and leaves a removed worker off', async () => {
+  const file = JSON.parse(formatShape(['no-db', 'table', 'ecs', 'worker', 'record']));
+  const [web, jobs] = file.applications.shop.services;
+  const place = { cluster: 'shop', service: 'admin' };
+  const build = (...services: object[]): Config =>
+    parseConfigOrThrow(JSON.stringify({ ...file, applications: { shop: { ...file.applications.shop, services } } }));
+
+  const tell = async (story: Story): Promise<void> => {
+    story.setHomeServes(false);
+    await story.wait(1);
+    await story.run('promote shop');
+    story.setHomeServes(true);
+    await story.wait(2.5);
+    await story.world.updates.deploy();
+
+    const since_ms = story.now_ms();
+    const failback = await story.run('failback shop');
+    await story.wait(2);
+    const starts = story.world.calls.filter(
+      ({ action, at_ms, input, region }) =>
+        action === 'UpdateService' && region === HOME && at_ms > since_ms && input['service'] !== 'web',
+    );
+    expect(starts.map(({ input }) => `${input['service']} ${input['desiredCount']}`)).toEqual(['admin 6']);
+    expect(starts[0]?.at_ms).toBeGreaterThan(Date.parse(failback?.steps.get('switch-traffic')?.endedAt ?? ''));
+  };
+  const config = build(web, jobs, { ...web, name: 'admin', home: place, standby: place });
+  expect(await tellStory(config, tell, { redeploys: () => build(web) })).toEqual([]);
+});
