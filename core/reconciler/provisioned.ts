@@ -16,7 +16,7 @@ function findLastStart_ms(operations: readonly Operation[]): number {
   const records = operations
     .filter(({ plan }) => isMove(plan))
     .flatMap((move) => [
-      ...(move.steps.get('scale-out')?.acts ?? []),
+      ...(['prewarm', 'scale-out'] as const).flatMap((step) => move.steps.get(step)?.acts ?? []),
       ...move.notes.filter(({ note }) => note.kind === 'capacity-reached'),
       ...[move.ended, move.rollback, move.home.restoration, move.home.restarted, move.home.scaledIn],
     ]);

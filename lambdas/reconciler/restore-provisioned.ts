@@ -7,6 +7,7 @@ import { getBestEffortOptions } from '../base/client-options.ts';
 import { createClientConfig } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { sleep } from '../base/wait-budget.ts';
+import { getQuotaKey } from '../compute/lambda/pacing.ts';
 import { restoreProvisioned } from '../compute/lambda/provisioned.ts';
 import {
   type ApplicationHistory,
@@ -52,12 +53,12 @@ export async function restoreProvisionedConcurrency(
 
   for (const { history, region, names } of pending) {
     const { app } = history;
-    const quotaKey = `${app.account?.id ?? 'own'} ${region}`;
+    const options = { ...getBestEffortOptions(app, CALL_TIMEOUT_MS), throttledAttempts: 3 };
+    const quotaKey = getQuotaKey(region, options);
     const canGoOn = (): boolean => Date.now() < now_ms + BEGIN_UNTIL_MS && !failedQuotaKeys.has(quotaKey);
     const isCurrent = canGoOn() && (await isOperationStillNewest(ledger, history));
     if (!isCurrent) continue;
 
-    const options = { ...getBestEffortOptions(app, CALL_TIMEOUT_MS), throttledAttempts: 3 };
     const lambda = new LambdaClient(createClientConfig(region, options));
     for (const name of [...names]) {
       if (!canGoOn()) break;

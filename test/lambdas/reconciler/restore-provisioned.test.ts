@@ -3,7 +3,7 @@ import { withFunctionCounts } from '../../../core/base/config/lambda-services.ts
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../../../lambdas/ledger/recent-operations.ts';
 import { restoreProvisionedConcurrency } from '../../../lambdas/reconciler/restore-provisioned.ts';
-import { approvedOperation, getShop, HOME, START_TIME } from '../../core/fixture.ts';
+import { approvedOperation, getShop, HOME, STANDBY, START_TIME } from '../../core/fixture.ts';
 import { type FakeAwsAnswer, fakeAws, timeoutError } from '../aws.ts';
 
 afterEach(() => {
@@ -65,4 +65,24 @@ test('a function’s ARN has the account of its application', async () => {
     `arn:aws-cn:lambda:${HOME}:111122223333:function:own-0`,
     `arn:aws-cn:lambda:${HOME}:444455556666:function:other-0`,
   ]);
+});
+
+test.each<[string, string, string, object, number]>([
+  ['leaves the region', STANDBY, 'done', {}, 0],
+  ['has yet to start the region', HOME, 'running', {}, 0],
+  ['is being aborted', HOME, 'done', { abort: {} }, 0],
+  ['has started the region', HOME, 'done', {}, 30],
+])('while a later move %s', async (name, to, status, fields, callCount) => {
+  const history = buildHistory(name);
+  const { plan, ...approved } = approvedOperation();
+  const steps = new Map([['scale-out', { status, acts: [] }]]);
+  const open = {
+    ...approved,
+    plan: { ...plan, from: to === HOME ? STANDBY : HOME, to },
+    steps,
+    ...fields,
+  } as unknown as Operation;
+
+  const { arns } = await setUp([{ ...history, operations: [open, ...history.operations] }])(30);
+  expect(arns).toHaveLength(callCount);
 });
