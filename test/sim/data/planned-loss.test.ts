@@ -48,11 +48,13 @@ test('a client that outstays the TTL loses updates once the old region runs agai
   expect(await tellStory(buildShape(['no-db', 'lambda', 'table', 'record']), tell, options)).toEqual([]);
 });
 
-test('a planned move of a replica on Lambda asks no question, and loses no write', async () => {
+test('a planned move of a replica on Lambda needs no answer, and loses no write', async () => {
   const broken = await tellStory(buildShape(['replica', 'lambda', 'record']), async (story) => {
     const { ended, plan } = (await story.run('promote shop')) ?? expect.unreachable();
     await story.wait(2);
-    expect([ended?.outcome, plan.forced, story.pauses]).toEqual(['succeeded', false, []]);
+    expect([ended?.outcome, plan.forced, story.pages]).toEqual(['succeeded', false, []]);
+    // The only pause is for the stopped functions' connections, and ends by itself.
+    expect(story.pauses).toMatchObject([{ quietUntil: expect.any(String) }]);
     expect(listLostRows(story.app, plan, { from_ms: 0, to_ms: story.now_ms() })).toEqual([]);
     expect(story.app.application.respond(plan.from, { method: 'GET', path: '/' })?.status).toBe(500);
   });
