@@ -52,7 +52,9 @@ test('30 functions are drilled, moved and moved back without a throttled call or
     expect(story.world.lambda.find(HOME, 'shop-write-a')?.spec.reservedConcurrency).toBe(40);
 
     expect(listThrottledCalls(story)).toEqual([]);
-    const lines = new Set([...texts, story.readSlack()].flatMap((text) => text.split('\n')));
+    // Readiness warns of the two missing functions once, before the story begins.
+    expect(story.readSlack()).toContain('api has fewer functions in us-west-2');
+    const lines = new Set([...texts, story.readSlack(story.startedAt_ms)].flatMap((text) => text.split('\n')));
     expect([...lines].filter((line) => /\btasks?\b|starts functions|scaling|capped|Readiness:/i.test(line))).toEqual(
       [],
     );
