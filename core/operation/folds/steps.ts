@@ -60,10 +60,6 @@ export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string =>
 export const getFirstAskedAt = ({ unansweredSince }: StepState, { at, endsWith }: Pause): string =>
   (endsWith && unansweredSince) ?? at;
 
-/** Returns whether the step's pause is still expected to end by itself. */
-export const isPauseQuiet = (state: Pick<StepState, 'pause'> | undefined, now_ms: number): boolean =>
-  state?.pause?.quietUntil !== undefined && now_ms < Date.parse(state.pause.quietUntil);
-
 /** Returns what the step waits for without a time limit, or undefined. */
 export const findOpenWait = (state: Pick<StepState, 'pause' | 'progress'> | undefined): Pause['waitsFor'] =>
   state?.pause?.waitsFor ?? state?.progress?.waitsFor;

@@ -8,7 +8,6 @@ import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
 import { FENCE_STEP_PARTS } from '../../../core/operation/fence/decide.ts';
 import type { RecordedAct } from '../../../core/operation/folds/recorded-acts.ts';
-import { isPauseQuiet } from '../../../core/operation/folds/steps.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
 import { formatStoppedRegions } from '../../../core/plan/switches.ts';
 import {
@@ -121,11 +120,9 @@ export function decideIfCallObstructed(
   if (!isPermanent) {
     const lacksRead = obstacle === tasksObstacle || [observation.lag, observation.oldWriterConnections].some(isDenied);
     // A short wait between two failing tries is no reason to force the move, and people are being asked already.
-    // Nor is the wait for frozen connections, which the plan has announced.
-    const escalation =
-      isCallStalled(context, call) || isPauseQuiet(context.state, context.now_ms)
-        ? undefined
-        : (escalateIfStuck(context, call, why) ?? escalateIfOutageTooLong(context, why));
+    const escalation = isCallStalled(context, call)
+      ? undefined
+      : (escalateIfStuck(context, call, why) ?? escalateIfOutageTooLong(context, why));
     return (
       escalation ?? {
         do: 'wait',

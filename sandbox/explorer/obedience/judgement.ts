@@ -1,10 +1,11 @@
 import { findPauseDecision } from '../../../core/approvals/pause-decision.ts';
 import { SIDES, type Side } from '../../../core/base/side.ts';
-import { isPauseQuiet, type StepState } from '../../../core/operation/folds/steps.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { listPausedSteps } from '../../../core/slack/messages/state.ts';
 import { formatMayServeAfterAbort } from '../../../core/steps/promote-database/stay-advice.ts';
 import { reconsiderSkip } from '../people/objections.ts';
+import { isPauseQuiet } from '../rules/rule.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
 import { readKeptWrites } from '../truth/kept-writes.ts';
 import { computeLostShares } from '../truth/lost-writes.ts';

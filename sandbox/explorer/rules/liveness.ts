@@ -1,7 +1,6 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
-import { isPauseQuiet } from '../../../core/operation/folds/steps.ts';
 import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
@@ -19,6 +18,7 @@ import {
   hasOneRegionTable,
   hasSkipped,
   isApprovedMove,
+  isPauseQuiet,
   isWaitingForPeople,
   plannedAt_ms,
   type Rule,

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { StepId } from '../../../core/base/step-rules.ts';
+import type { StepState } from '../../../core/operation/folds/steps.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
@@ -92,3 +93,7 @@ export const hasOneRegionTable = ({ data = [] }: ApplicationConfig): boolean =>
 
 export const hasSkipped = (operation: Operation | undefined, ...steps: readonly StepId[]): boolean =>
   steps.some((step) => operation?.steps.get(step)?.outcome === 'skipped');
+
+/** Returns whether the step's pause is still expected to end by itself. */
+export const isPauseQuiet = (state: Pick<StepState, 'pause'> | undefined, now_ms: number): boolean =>
+  state?.pause?.quietUntil !== undefined && now_ms < Date.parse(state.pause.quietUntil);
