@@ -83,6 +83,12 @@ describe.each(
         expect(listNotChecked(outcomes).join()).toContain('because a read failed');
         continue;
       }
+      // An automatic failover needs nothing of home's backlog.
+      if (id === 'queues' && action === 'sqs:GetQueueAttributes') {
+        const outcomes = await runCheckWith(check, { ...HEALTHY_ANSWERS, [action]: {} });
+        expect(listNotChecked(outcomes)).toContain('the backlog of orders, because a read failed');
+        continue;
+      }
       for (const why of ['denied', 'silent'] as const) {
         const answers = fakeAnswers(HEALTHY_ANSWERS);
         const read: ReadAws = (question) =>
@@ -125,6 +131,6 @@ test('every AWS action that readiness may call is used by a check', async () => 
       ),
   );
   expect([...new Set(all.flatMap((one) => [...one]))].toSorted()).toEqual(
-    [...others, 'iam:SimulatePrincipalPolicy'].toSorted(),
+    [...others, 'iam:SimulatePrincipalPolicy', 'lambda:ListFunctions', 'states:ListStateMachines'].toSorted(),
   );
 });

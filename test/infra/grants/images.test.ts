@@ -48,6 +48,9 @@ test.each<[string, Partial<ApplicationConfig>]>([
   });
 });
 
-test('no role may list functions for an application on ECS', () => {
-  expect(listResourcesByRole('lambda:ListFunctions', {})).toEqual({});
+test('for an application on ECS, only the search for unlisted functions needs their list', () => {
+  const leaveOut = [{ check: 'other-services' as const, why: 'no function uses its data' }];
+
+  expect(listResourcesByRole('lambda:ListFunctions', {})).toEqual({ readiness: ['*'] });
+  expect(listResourcesByRole('lambda:ListFunctions', { readiness: { leaveOut } })).toEqual({});
 });
