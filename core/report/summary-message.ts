@@ -1,4 +1,5 @@
 import { formatCount } from '../base/units.ts';
+import { listDrillJobs } from '../flows/drill-leftovers.ts';
 import { isArmedRequest } from '../operation/armed.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../operation/drill-growth.ts';
 import { findMoveJobs } from '../operation/jobs.ts';
@@ -76,6 +77,7 @@ function formatCheckLines({ checks }: OperationReport, operation: Operation): re
         ({ what, outcome, detail }) =>
           `• ${capitalize(outcome)}: ${quoteText(what)}: ${quoteOutcome(outcome, shortenToSentences(detail, 120))}.`,
       ),
+    ...listDrillJobs(operation).slice(0, 1),
   ];
 }
 

@@ -152,6 +152,7 @@ const INPUTS: Readonly<Record<string, Input>> = {
       expect(story.listOperations().at(-1)?.ended?.outcome).toBe('succeeded');
       const text = `The drill has left the queue shop-jobs-b in ${STANDBY} with 1 job.`;
       expect(story.readSlack()).toContain(text);
+      expect(await story.look('report')).toContain(text);
 
       await expectRefusal(story, 'is ready', WAITING);
       await story.world.updates.deploy();
