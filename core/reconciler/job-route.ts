@@ -75,9 +75,14 @@ export function findHoldAfterVisit(
   findings: Readiness['findings'],
 ): JobObstacle | undefined {
   const isAccepted = app.readiness?.accept?.some(({ name }) => name === queue);
-  if (isAccepted || !listFindingSubjects(findings, 'standby-jobs').includes(queue)) return undefined;
+  // A team may have left the check out for a stream. Then no one has seen the queue empty.
+  const isUnchecked = app.readiness?.leaveOut.some(({ check }) => check === 'stream-workers');
+  const hadJobs = listFindingSubjects(findings, 'standby-jobs').includes(queue);
+  if (isAccepted || !(hadJobs || isUnchecked)) return undefined;
+
+  const reason = hadJobs ? 'the queue had jobs' : 'without the check stream-workers, the queue may have had jobs';
   return {
-    cause: `Muster holds them back, because the queue had jobs before users came, and ${app.home} may have run the same`,
+    cause: `Muster holds them back, because ${reason} before users came, and ${app.home} may have run the same`,
     fix: `Delete those that must not run. Then add ${queue} to readiness.accept in muster.yaml, and deploy`,
     mayPass: false,
   };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { findJobRoute } from '../../../core/reconciler/job-route.ts';
+import { findHoldAfterVisit, findJobRoute } from '../../../core/reconciler/job-route.ts';
 import { noReturnAt, operationEnded, timeAt_ms } from '../../lambdas/reconciler/operations.ts';
 import { approvedOperation, eventAt, HOME, STANDBY, timeAt } from '../fixture.ts';
 import { buildFencedPromote, buildPromote, jobsNoted, SHOP_WITH_QUEUE } from '../jobs.ts';
@@ -108,4 +108,14 @@ test.each<[string, readonly Operation[], number, boolean]>([
 test('after a drill, the dead letters of a failback still follow once they are redriven', () => {
   const failback = toFailback(buildPromote([jobsNoted(450, { region: STANDBY, dead: { arn: 'arn', count: 3 } })]));
   expect(findJobRoute([DRILL, failback], SHOP_WITH_QUEUE, timeAt_ms(600))?.from).toBe('standby');
+});
+
+test('without the check of the standby’s queue, DNS alone forwards only from an accepted one', () => {
+  const leaveOut = [{ check: 'stream-workers' as const, why: 'it skips handled writes' }];
+  const findHold = (accept: { name: string; why: string }[]) =>
+    findHoldAfterVisit({ ...SHOP_WITH_QUEUE, readiness: { leaveOut, accept } }, 'orders', []);
+
+  expect(findHold([])).toMatchObject({ cause: expect.stringContaining('without the check stream-workers') });
+  expect(findHold([{ name: 'orders', why: 'they may run' }])).toBeUndefined();
+  expect(findHoldAfterVisit(SHOP_WITH_QUEUE, 'orders', [])).toBeUndefined();
 });
