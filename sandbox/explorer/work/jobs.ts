@@ -15,7 +15,7 @@ const ATTRIBUTES = { type: { DataType: 'String', StringValue: 'order' } };
 const GROUP_COUNT = 4;
 const JOB_MS = 2000;
 const BATCH_SIZE = 10;
-/** A topic needs up to so long to bring a job to its queue. */
+/** A topic needs up to so long to bring a job to its queue. A lost region's topic keeps it. */
 const DELIVERY_MS = 1000;
 
 interface Place {
@@ -99,8 +99,10 @@ export class Jobs {
       this.#findJob(message),
       { fate, received_ms: message.lastReceived_ms },
     ];
-    const sentSince_ms = this.sender === undefined ? Infinity : this.#world.clock.now_ms() - DELIVERY_MS;
-    const onTheirWay = this.items.filter(({ at_ms }) => at_ms >= sentSince_ms);
+    const { clock, environment } = this.#world;
+    const mayBeInSender = ({ at_ms, region }: Item): boolean =>
+      at_ms >= clock.now_ms() - DELIVERY_MS || !environment.regionServes(region);
+    const onTheirWay = this.sender === undefined ? [] : this.items.filter(mayBeInSender);
     return new Map([
       ...onTheirWay.map((job): [Item, Place] => [job, { fate: 'waiting', received_ms: undefined }]),
       ...dead.map((message) => place(message, 'dead')),
