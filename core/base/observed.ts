@@ -56,3 +56,6 @@ export interface FailureCause {
   readonly code: string;
   readonly says: string;
 }
+
+/** Muster has put a call off, to stay within a rate limit. The code begins like those of AWS's own throttling. */
+export const NO_TURN_CODE = 'ThrottledByMuster';

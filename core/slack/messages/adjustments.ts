@@ -1,4 +1,5 @@
 import { type Adjustments, type FailedAdjustment, isKept } from '../../aws/changes.ts';
+import { NO_TURN_CODE } from '../../base/observed.ts';
 import type { EventData } from '../../events/events.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
 import { quoteText } from '../../wording/block-kit.ts';
@@ -11,7 +12,7 @@ export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => wh
  * uses the resource.
  */
 export const needsRepairByHand = (adjustment: FailedAdjustment): boolean =>
-  !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment);
+  !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment) && !awaitsTurn(adjustment);
 
 /** Returns the thread's line on which changes were rolled back, and which were not. */
 export function formatRollback({ done, left }: Adjustments): string {
@@ -49,6 +50,8 @@ export function formatWorkerRestart({ left }: Adjustments): string {
   return `*These workers stay off there.* Start each when it runs nowhere else: ${texts.join('; ')}.`;
 }
 
+const awaitsTurn = ({ why }: FailedAdjustment): boolean => why.code === NO_TURN_CODE;
+
 const formatDoneAdjustments = (done: Adjustments['done']): string =>
   done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
 
@@ -59,6 +62,7 @@ function formatFailedAdjustments(failed: Adjustments['left'], failedLabel: strin
   };
   return [
     formatGroup(`*${failedLabel}, check this yourself:*`, needsRepairByHand),
+    formatGroup('Still to follow:', awaitsTurn),
     formatGroup('*Not safe yet*, so Muster waits:', isRefusedByGuard),
     formatGroup('Left to another operation, so do not change it:', isLeftToOtherOperation),
   ].join('');

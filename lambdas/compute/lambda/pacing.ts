@@ -1,3 +1,4 @@
+import { NO_TURN_CODE } from '../../../core/base/observed.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { sleep } from '../../base/wait-budget.ts';
 
@@ -38,10 +39,10 @@ export function setQuotaDeadline(at_ms: number): void {
 export const isTooLateToStop = (): boolean =>
   deadline_ms !== undefined && Date.now() >= deadline_ms - TURN_TIME_MS.stop;
 
-export const createQuotaError = (): Error =>
-  Object.assign(new Error('other functions need Lambda’s 15 calls a second, so these follow later'), {
-    name: 'Throttling',
-  });
+export function createQuotaError(): Error {
+  const says = 'other functions need Lambda’s 15 calls a second, so these follow later';
+  return Object.assign(new Error(says), { name: NO_TURN_CODE, says });
+}
 
 const listWaiters = (quotaKey: string): readonly Waiter[] =>
   (waitersByQuota.get(quotaKey) ?? []).filter(({ until_ms }) => until_ms > Date.now());

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Capacity } from '../../../../core/aws/capacity.ts';
 import { withFunctionCounts } from '../../../../core/base/config/lambda-services.ts';
+import { formatBakeEnd } from '../../../../core/slack/messages/adjustments.ts';
 import { getBestEffortOptions } from '../../../../lambdas/base/client-options.ts';
-import { tryCall } from '../../../../lambdas/base/errors.ts';
+import { toFailureCause, tryCall } from '../../../../lambdas/base/errors.ts';
 import { sleep } from '../../../../lambdas/base/wait-budget.ts';
 import { createCapacityClient, createStatusClient } from '../../../../lambdas/compute/capacity.ts';
 import { setQuotaDeadline } from '../../../../lambdas/compute/lambda/pacing.ts';
@@ -149,4 +150,19 @@ test('a status reads every function of the services that fit, and says how many 
 
   const [fitting, sampled] = (await playRun(() => services.map((one) => client.observe(one)))).results;
   expect([fitting?.running, fitting?.unreadCount, sampled?.unreadCount]).toEqual([7, undefined, 5]);
+});
+
+test('a start that gets no turn is no task for people, and costs the next run no second reading', async () => {
+  const { services, stopped } = setUpLambda(10);
+  for (const name of services.flatMap((service) => service.home.functions)) stopped.add(name);
+  const readAll = () => playRun(() => services.map((one) => home.observeToStart(one, 'all')));
+  await readAll();
+
+  const start = (service: Service) => sleep(40_000).then(() => tryCall(home.set(service, { ...STOP, desired: 30 })));
+  const { results } = await playRun(() => services.map(start));
+  const [resource, region] = [{ kind: 'lambda', name: 'api' } as const, 'us-east-2'];
+  const left = results.flatMap((one) => (one.ok ? [] : { resource, region, why: toFailureCause(one.failure) }));
+  expect(formatBakeEnd({ region, done: [], left, isRestart: true })).toMatch(/users\. Still to follow: .*follow later/);
+
+  expect((await readAll()).took_s).toBeLessThan(8);
 });
