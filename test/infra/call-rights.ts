@@ -410,6 +410,8 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   ...ROUTE_53_RIGHTS,
   'eventbridge:DescribeRule': rule('events:DescribeRule'),
   'eventbridge:ListRuleNamesByTarget': () => [ask('events:ListRuleNamesByTarget', '*')],
+  'eventbridge:ListTargetsByRule': (input, ...more) =>
+    rule('events:ListTargetsByRule')({ ...input, Name: input['Rule'] }, ...more),
   'eventbridge:EnableRule': rule('events:EnableRule'),
   'eventbridge:DisableRule': rule('events:DisableRule'),
   'scheduler:GetSchedule': (input, { region }) => [ask('scheduler:GetSchedule', scheduleArn(input, region))],

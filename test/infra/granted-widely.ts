@@ -181,6 +181,8 @@ export const WITHOUT_RESOURCES = [
   'elasticloadbalancing:DescribeTargetHealth',
   'events:ListRuleNamesByTarget',
   'lambda:GetAccountSettings',
+  'lambda:ListEventSourceMappings',
+  'lambda:ListFunctions',
   'logs:CreateLogDelivery',
   'logs:DeleteLogDelivery',
   'logs:DescribeLogGroups',
@@ -195,6 +197,7 @@ export const WITHOUT_RESOURCES = [
   'route53:ListHostedZones',
   'servicequotas:GetAWSDefaultServiceQuota',
   'ssm:DescribeParameters',
+  'states:ListStateMachines',
   'states:SendTaskSuccess',
   's3:ListJobs',
 ];

@@ -52,7 +52,7 @@ interface Search extends CheckContext {
 
 const getFunctionName = (arn: string): string => arn.split(':')[6] ?? '';
 
-/** Returns the functions of a region that name the application's data, and the region's helpers. */
+/** Returns the functions of a region that name the application's data, its helpers, and what it could not see. */
 async function readRegion(search: Search, side: Side, tables: readonly string[]) {
   const region = search.app[side];
   const all = await search.readIfPossible(`the other functions in ${region}`, readFunctions(search, side));
@@ -67,7 +67,9 @@ async function readRegion(search: Search, side: Side, tables: readonly string[])
       return CDK_HANDLER_PATTERN.test(name) ? getFunctionName(value) : [];
     }),
   );
-  return { users: (await Promise.all(pending)).flat(), helpers };
+  const hasEncrypted = all.some(({ hasUnreadVariables }) => hasUnreadVariables);
+  const unread = hasEncrypted ? [markNotChecked(`the functions in ${region} whose variables are encrypted`)] : [];
+  return { users: (await Promise.all(pending)).flat(), helpers, unread };
 }
 
 /** Returns the functions of a region that an application of this account stops, or that Muster calls for it. */
@@ -213,6 +215,8 @@ async function checkRegions(search: Search): Promise<readonly CheckOutcome[]> {
   ]);
   const ofHome = await search.readIfPossible('the consumers of queues', checkHome(search, home, standby.users, tables));
   const outcomes = [
+    ...home.unread,
+    ...standby.unread,
     ...ofHome.map((one) => addPlace({ side: 'home' }, one)),
     ...checkStandby(search, standby).map((one) => addPlace({ side: 'standby' }, one)),
   ];

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { type AuditSource, runAudit } from '../../../cli/audit/run.ts';
+import { addTypicalParts, QUEUES } from '../../sim/compute/typical-application.ts';
 import { formatShape, type ShapeWord } from '../../sim/stories/shape.ts';
 import { removeGuardAfterEach, serve, stubEnvironment } from '../audit-servers.ts';
 import { type CliWorld, openCliWorld } from '../world.ts';
@@ -65,6 +66,28 @@ test('the audit’s policy lets it find and check an API’s functions', async (
   expect(applications[0]?.passed).toContain('functions');
   expect(findings).toEqual([expect.stringMatching(/^discovery unknown: it runs behind API Gateway/)]);
   expect(notChecked.join()).not.toContain('lambda:');
+});
+
+test('the audit’s policy has each call that a typical serverless application needs, with and without a file', async () => {
+  const cli = await openCliWorld(() => parse(formatShape(['replica', 'lambda', 'rule'])), 600_000, { queues: QUEUES });
+  onTestFinished(cli.close);
+  addTypicalParts(cli.world);
+  stubEnvironment(cli.environment);
+  vi.spyOn(console, 'error').mockReturnValue();
+  const configFile = join(cli.folder, 'muster.yaml');
+  await writeFile(configFile, cli.yaml);
+
+  // The guard refuses any other call, so these are made only if the policy has them.
+  const [discovered, withFile] = [await audit(), await audit({ configFile })];
+  expect(cli.world.calls.map(({ action }) => action)).toEqual(
+    expect.arrayContaining(['DescribeStateMachine', 'ListTargetsByRule', 'GetFunctionConfiguration']),
+  );
+  expect(discovered.findings).toEqual([expect.stringMatching(/^discovery unknown: it runs behind API Gateway/)]);
+  expect(withFile.findings).toContainEqual(expect.stringMatching(/^other-services fail: .*shop-mailer/));
+  const notChecked = [discovered, withFile]
+    .flatMap((one) => [one, ...one.applications])
+    .flatMap((one) => one.notChecked);
+  expect(notChecked.join()).not.toMatch(/\b[a-z]+:[A-Z]|read failed/);
 });
 
 test('if the functions are denied, the audit names the call, and asks for no key of muster.yaml', async () => {

@@ -310,6 +310,16 @@ test('denied workflows are listed as not checked, and hide no consumer', async (
   expect([listFindings(state), state.notChecked]).toEqual([[CONSUMER], [`the workflows in ${HOME} (denied)`]]);
 });
 
+test('a function whose variables Muster may not decrypt is listed as not checked', async () => {
+  const read = fakeAnswers({
+    'lambda:ListFunctions': ({ region }) => ({
+      Functions: region === HOME ? [{ FunctionName: 'locked', Environment: { Error: {} } }] : [],
+    }),
+  });
+  const { notChecked } = await run(buildApp('aurora'), withFunction('aurora'), { read });
+  expect(notChecked).toEqual([`the functions in ${HOME} whose variables are encrypted`]);
+});
+
 test('of many strays, ten are named, and no failure is dropped', async () => {
   const strays = Array.from({ length: 30 }, (_, index) => [`stray-${index}`, nameData('table', HOME)]);
   const account = withConsumer('table', () => ({
