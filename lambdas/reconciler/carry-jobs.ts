@@ -18,7 +18,7 @@ const batches = createLimiter(LOOP_COUNT);
 /** SQS's largest message (API reference, SendMessage). Nothing tells a job's size before it is received. */
 const MAX_JOB_BYTES = 1024 * 1024;
 /** For all queues together. The SDK and the garbage that waits for its collection take several times as much. */
-const withBytesInFlight = createByteBudget(42 * MAX_JOB_BYTES);
+const withBytesInFlight = createByteBudget(32 * MAX_JOB_BYTES);
 const MAX_HELD_BYTES = 20 * MAX_JOB_BYTES;
 /** For each queue, because a run retries them one after the other. */
 const MAX_HELD_BATCHES = 10;
@@ -83,6 +83,7 @@ export async function forwardJobs(transfer: Transfer): Promise<TransferResult> {
   const result: TransferResult = { sent: 0, drillJobCount: 0, failures: [] };
   let failedBatchCount = 0;
   let receivedCount = 0;
+  let largestRecentBytes = 0;
 
   const recordFailures = (failures: readonly QueueFailure[]): void => {
     result.failures.push(...failures);
@@ -97,6 +98,7 @@ export async function forwardJobs(transfer: Transfer): Promise<TransferResult> {
       const jobs = received.ok ? received.value : [];
       shrinkTo(sumBytes(jobs));
       receivedCount += jobs.length;
+      largestRecentBytes = Math.max(0, ...jobs.map(({ bytes }) => bytes));
 
       recordFailures(received.ok ? await forwardBatch(jobs, transfer, result) : [received.failure]);
       return jobs.length === maxCount || (jobs.length > 0 && receivedCount < visibleCount);
@@ -114,10 +116,14 @@ export async function forwardJobs(transfer: Transfer): Promise<TransferResult> {
   const mayHaveMore = await forwardNext(1);
   if (!mayHaveMore || failedBatchCount > 0) return result;
 
-  const loop = async (): Promise<void> => {
+  const chooseCount = (): number => {
     // A receive from an empty queue takes a second, and should not keep a whole batch's bytes from other queues.
-    for (let hasMore = true; hasMore && failedBatchCount < LOOP_COUNT; )
-      hasMore = await forwardNext(receivedCount === visibleCount ? 1 : batchSize);
+    if (receivedCount === visibleCount) return 1;
+    // Large jobs are sent one by one anyway, and an answer with ten of them takes several times its size to parse.
+    return Math.max(1, Math.min(batchSize, Math.floor(MAX_JOB_BYTES / largestRecentBytes)));
+  };
+  const loop = async (): Promise<void> => {
+    for (let hasMore = true; hasMore && failedBatchCount < LOOP_COUNT; ) hasMore = await forwardNext(chooseCount());
   };
   await Promise.all(Array.from({ length: Math.min(LOOP_COUNT, Math.ceil(visibleCount / 50)) }, loop));
   return result;

@@ -39,13 +39,19 @@ function forward(
   return forwardJobs({ ...transfer, isOfDrill: () => false, runStart_ms: Date.now() });
 }
 
-test('all queues together have at most 42 MiB in flight, also if large jobs come after small ones', async () => {
+test('all queues together have at most 32 MiB in flight, also if large jobs come after small ones', async () => {
   const meter = { now: 0, peak: 0 };
   const sizes = [...Array(200).fill(100), ...Array(400).fill(MIB)];
 
   const results = await Promise.all(['a', 'b', 'c'].map((key) => forward(key, sizes, {}, meter)));
   expect(results.map(({ sent }) => sent)).toEqual([600, 600, 600]);
-  expect(meter.peak).toBeLessThanOrEqual(42 * MIB);
+  expect(meter.peak).toBeLessThanOrEqual(32 * MIB);
+});
+
+test('large jobs are received one by one', async () => {
+  const meter = { now: 0, peak: 0 };
+  await forward('large', Array(1000).fill(MIB), {}, meter);
+  expect(meter.peak).toBe(12 * MIB);
 });
 
 test('small jobs still go in twelve batches at once', async () => {
