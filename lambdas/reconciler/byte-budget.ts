@@ -2,7 +2,7 @@
  * Runs a task once its bytes are free. Tasks start in their order. A task that has reserved for the worst case calls
  * `shrinkTo` when it knows its size.
  */
-export type ByteBudget = <T>(bytes: number, task: (shrinkTo: (bytes: number) => void) => Promise<T>) => Promise<T>;
+type ByteBudget = <T>(bytes: number, task: (shrinkTo: (bytes: number) => void) => Promise<T>) => Promise<T>;
 
 /** No task may ask for more than `totalBytes`. */
 export function createByteBudget(totalBytes: number): ByteBudget {
