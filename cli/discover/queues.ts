@@ -1,10 +1,10 @@
 /** Finds the pairs of SQS queues whose messages follow a move. */
 
-import { areFedAlike } from '../../core/aws/queues.ts';
 import { MAX_QUEUES } from '../../core/base/config/workers.ts';
 import { asString } from '../../core/base/json.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import { pairQueues, type QueueAddress } from '../../core/data/queues.ts';
+import { pairQueues, type QueueAddress } from '../../core/jobs/queue-names.ts';
+import { areFedAlike } from '../../core/jobs/senders.ts';
 import type { ApplicationDraft, QueuePair, WorkerDraft } from './application-draft.ts';
 import type { Inventory } from './inventory.ts';
 import { classifyWorker } from './likely-workers.ts';

@@ -8,6 +8,7 @@ import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { isDatabaseStopped } from '../data/stopped-database.ts';
 import type { LedgerEvent } from '../events/events.ts';
 import type { Readiness } from '../events/readiness.ts';
+import { type JobsFollowUp, listJobsFollowUps } from '../jobs/follow-ups.ts';
 import type { LastingTask } from '../ledger/operation-index.ts';
 import {
   findFenceHolder,
@@ -41,7 +42,6 @@ import { listFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import { formatList } from '../wording/block-kit.ts';
 import { type BackupFollowUp, getBackupListedUntil_ms, listBackupFollowUps } from './backup-follow-ups.ts';
-import { type JobsFollowUp, listJobsFollowUps } from './job-follow-ups.ts';
 import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-work.ts';
 import { findSnapshotListedUntil_ms, listSnapshotFollowUps, type SnapshotFollowUp } from './snapshot-follow-ups.ts';
 

@@ -1,8 +1,8 @@
 import type { Config } from '../base/config/schema.ts';
 import { hasUnconfirmedStore } from '../data/stores.ts';
 import { getTotalOutage_s } from '../events/report.ts';
+import { findMoveJobs, mayJobsWait } from '../jobs/move-jobs.ts';
 import { mayHaveMovedApplication } from '../operation/intent.ts';
-import { findMoveJobs, mayJobsWait } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { listLeftItems } from '../slack/messages/end-summary.ts';

@@ -8,8 +8,9 @@ import { listDrillChecks } from '../flows/drill-checks.ts';
 import { listDrillJobs } from '../flows/drill-leftovers.ts';
 import { getWording } from '../flows/registry.ts';
 import { NOT_MOVED, type ReportWording } from '../flows/wording.ts';
+import { findMoveJobs } from '../jobs/move-jobs.ts';
+import { formatJobs, listRedriveAdvice } from '../jobs/wording.ts';
 import type { OperationHistory } from '../ledger/stored.ts';
-import { findMoveJobs } from '../operation/jobs.ts';
 import type { MoveOperation, Operation } from '../operation/operation.ts';
 import { formatServiceGrowth } from '../plan/capacity/load.ts';
 import { getRunMode, hasDrillBecomeReal } from '../plan/live-drill.ts';
@@ -22,7 +23,6 @@ import { getExecutedPlan } from '../steps/promote-database/executed-plan.ts';
 import { getAwayFromHomeSince } from '../steps/report/failback-summary.ts';
 import { describeFailedPages } from '../steps/verify/failed-smoke-tests.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
-import { formatJobs, listRedriveAdvice } from '../wording/jobs.ts';
 import { formatLoss } from '../wording/loss.ts';
 import { formatResourceInRegion, formatResourceValue } from '../wording/resources.ts';
 import {

@@ -1,14 +1,14 @@
 import { formatCount } from '../base/units.ts';
 import { listDrillJobs } from '../flows/drill-leftovers.ts';
+import { findMoveJobs } from '../jobs/move-jobs.ts';
+import { listRedriveAdvice } from '../jobs/wording.ts';
 import { isArmedRequest } from '../operation/armed.ts';
 import { hasDrillStartedNothing, NOTHING_STARTED_TEXT } from '../operation/drill-growth.ts';
-import { findMoveJobs } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
 import { formatJobsLines, formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
 import { getAwsWait_s } from '../steps/report/aws-share.ts';
 import { formatBold, quotePerson, quoteText } from '../wording/block-kit.ts';
 import { isUpperBoundOnly } from '../wording/figures.ts';
-import { listRedriveAdvice } from '../wording/jobs.ts';
 import {
   capitalize,
   formatDuration,

@@ -1,10 +1,10 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
-import { findMoveJobs } from '../operation/jobs.ts';
+import { findMoveJobs } from '../jobs/move-jobs.ts';
+import { findJobRoute } from '../jobs/route.ts';
+import { findJobsVisit, formatUnforwardedJobs, formatVisitJobs, haveUsersLeft } from '../jobs/visit-news.ts';
+import { formatJobs } from '../jobs/wording.ts';
 import type { Operation } from '../operation/operation.ts';
-import { findJobRoute } from '../reconciler/job-route.ts';
-import { findJobsVisit, formatUnforwardedJobs, formatVisitJobs, haveUsersLeft } from '../reconciler/visit-news.ts';
-import { formatJobs } from '../wording/jobs.ts';
 import type { ApplicationStatus } from './data.ts';
 import type { StatusLedgerRecords } from './ledger-records.ts';
 

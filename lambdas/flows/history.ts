@@ -28,9 +28,9 @@ import { readEarlierEvidence } from '../evidence/earlier-evidence.ts';
 import { readOutageStart } from '../evidence/outage-start.ts';
 import { readLastReadinessRun } from '../evidence/readiness-history.ts';
 import { readWatchFindings } from '../evidence/watch-findings.ts';
+import { withCurrentJobEvidence } from '../jobs/evidence.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
-import { withCurrentJobEvidence } from '../plan/job-evidence.ts';
 import { PLAN_LIMITS } from '../plan/limits.ts';
 import { observeFlag } from '../plan/observe-flag.ts';
 

@@ -1,12 +1,12 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { toEvents } from '../../core/events/events.ts';
 import type { VerdictRecords } from '../../core/evidence/verdict/verdict.ts';
+import { findJobsVisit } from '../../core/jobs/visit-news.ts';
 import { RECENT_OPERATION_COUNT } from '../../core/ledger/operation-index.ts';
 import type { Operation } from '../../core/operation/operation.ts';
-import { findJobsVisit } from '../../core/reconciler/visit-news.ts';
 import { isPassedDrill } from '../../core/reminders/open-issues.ts';
 import type { StatusLedgerRecords } from '../../core/status/ledger-records.ts';
-import { readVisitJobs } from '../evidence/standby-visit.ts';
+import { readVisitJobs } from '../jobs/standby-visit.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { readLiveRecords } from '../ledger/live-records.ts';
 import { loadBackToPassedDrill } from '../reminders/passed-drill.ts';

@@ -1,10 +1,10 @@
 import { mayMove } from '../../core/base/mode.ts';
 import { listApprovers } from '../../core/base/people.ts';
 import type { RecordedPlacement } from '../../core/evidence/placement-history.ts';
-import { findJobsVisit, findVisitNews } from '../../core/reconciler/visit-news.ts';
+import { findJobsVisit, findVisitNews } from '../../core/jobs/visit-news.ts';
 import { formatMention } from '../../core/reminders/reminder-message.ts';
 import { escapeEntities, formatBold } from '../../core/wording/block-kit.ts';
-import { readVisitJobs } from '../evidence/standby-visit.ts';
+import { readVisitJobs } from '../jobs/standby-visit.ts';
 import { tryPost } from './raise-alert.ts';
 import type { WatchTarget } from './watch-target.ts';
 

@@ -21,6 +21,7 @@ const ORDER = [
   'evidence',
   'runner',
   'steps',
+  'jobs',
   'flows',
   'slack',
   'runbook',

@@ -18,7 +18,7 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   'lambdas/evidence/placement-history.ts': ['chosen'],
 
   // The reconciler produces the report. Its duties belong to one move, and end by that move's own events.
-  'core/operation/jobs.ts': ['restored', 'reported'],
+  'core/jobs/move-jobs.ts': ['restored', 'reported'],
   'core/reconciler/divergence.ts': ['reported', 'intent'],
   'core/reconciler/due.ts': ['restored'],
   'core/steps/guard.ts': ['intent'],

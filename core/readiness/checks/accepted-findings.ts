@@ -1,12 +1,12 @@
 import { type CheckOutcome, PASS, type ReadinessCheck, skip, warn } from '../../checks/check.ts';
 import { runCheckInAnyMode } from '../../checks/run.ts';
+import { streamWorkersCheck } from '../../jobs/checks/streams.ts';
 import { bucketNamesCheck } from '../containers/bucket-names.ts';
 import { listenerRulesCheck } from '../requests/listener-rules.ts';
 import { nameCertificatesCheck } from '../requests/name-certificates.ts';
 import { databaseNamesCheck } from './database-names.ts';
 import { otherFunctionsCheck } from './other-functions.ts';
 import { otherServicesCheck } from './other-services.ts';
-import { streamWorkersCheck } from './streams.ts';
 import { checkWriterAddress } from './writer-address.ts';
 
 /** The checks whose findings have a name for `readiness.accept`. */

@@ -13,9 +13,9 @@ import {
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { firstItemSchema, listSchema } from '../../checks/response-schemas.ts';
+import { checkEachEnvReference } from '../../compute/env-references.ts';
 import { formatCountNouns } from '../../compute/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
-import { checkEachEnvReference } from '../containers/env-references.ts';
 
 /**
  * Captures the name and region of an RDS Proxy host, such as `shop.proxy-0123456789ab.us-east-1.rds.amazonaws.com`. An

@@ -11,9 +11,9 @@ import {
   skip,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
+import { dropUnresolvedNames } from '../../compute/env-references.ts';
 import { readServiceContainers } from '../../compute/read-containers.ts';
 import { hasDatabase } from '../../data/kinds.ts';
-import { dropUnresolvedNames } from '../containers/env-references.ts';
 import { findDatabase, HOST_PATTERN, isMovedBy } from './database-hosts.ts';
 
 interface NamedDatabase {

@@ -16,10 +16,10 @@ import {
 } from '../../checks/check.ts';
 import { formatFindingId, parseFindingId } from '../../checks/finding-ids.ts';
 import { getAccountReader } from '../../checks/zone-reader.ts';
+import { dropUnresolvedNames } from '../../compute/env-references.ts';
 import { checkEachService } from '../../compute/read-containers.ts';
 import { hasDatabase } from '../../data/kinds.ts';
 import { hasOwnMoveCode } from '../../drivers/switches.ts';
-import { dropUnresolvedNames } from '../containers/env-references.ts';
 import { type Database, findDatabase, HOST_PATTERN, isMovedBy } from './database-hosts.ts';
 
 const listNeighbours = ({ app, appName, fleet }: CheckContext): readonly [string, ApplicationConfig][] =>

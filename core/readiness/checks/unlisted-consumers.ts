@@ -1,17 +1,17 @@
 /** Finds the consumers of queues that a move would leave running on the old region's data. */
 
 import * as v from 'valibot';
-import { areFedAlike } from '../../aws/queues.ts';
 import { ShortNameSchema } from '../../base/config/value-schemas.ts';
 import type { Side } from '../../base/side.ts';
 import { type CheckContext, type CheckOutcome, findAccepted } from '../../checks/check.ts';
 import { readMappings } from '../../compute/lambda/callers.ts';
 import { pairNames } from '../../compute/lambda/pairs.ts';
-import { listQueueNames, pairQueues, type QueueAddress } from '../../data/queues.ts';
 import { listMappings } from '../../data/streams.ts';
+import { readQueuePolicies } from '../../jobs/checks/listed-queues.ts';
+import { formatLine } from '../../jobs/checks/unlisted-queues.ts';
+import { listQueueNames, pairQueues, type QueueAddress } from '../../jobs/queue-names.ts';
+import { areFedAlike } from '../../jobs/senders.ts';
 import { CONSUMER_PREFIX } from '../../plan/unlisted-work.ts';
-import { readQueuePolicies } from './listed-queues.ts';
-import { formatLine } from './unlisted-queues.ts';
 import { failIfMoved } from './unnamed-stop.ts';
 
 export interface Consumer {

@@ -11,9 +11,9 @@ import {
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { markDeployment } from '../../checks/withheld-deployments.ts';
+import { mayChangeVariables } from '../../compute/env-references.ts';
 import { checkEachService, readServiceContainers } from '../../compute/read-containers.ts';
 import { getDatabaseRules, hasDatabase } from '../../data/kinds.ts';
-import { mayChangeVariables } from '../containers/env-references.ts';
 import {
   type DatabaseAddress,
   isMainAddressName,

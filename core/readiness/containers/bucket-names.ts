@@ -10,9 +10,9 @@ import {
 } from '../../checks/check.ts';
 import { markDeployment } from '../../checks/withheld-deployments.ts';
 import type { Container } from '../../compute/containers.ts';
+import { dropUnresolvedNames, mayChangeVariables } from '../../compute/env-references.ts';
 import { checkEachService } from '../../compute/read-containers.ts';
 import { listStoresOfKind } from '../../data/stores.ts';
-import { dropUnresolvedNames, mayChangeVariables } from './env-references.ts';
 
 /** A variable of the standby that names home's bucket of a pair in `data`. */
 interface HomeBucket {

@@ -12,8 +12,8 @@ import {
   warnOfHome,
 } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
+import { checkEachEnvReference, type EnvReference } from '../../compute/env-references.ts';
 import { hasOwnMoveCode } from '../../drivers/switches.ts';
-import { checkEachEnvReference, type EnvReference } from './env-references.ts';
 
 const CACHE_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)+)\.cache\.amazonaws\.com/g;
 

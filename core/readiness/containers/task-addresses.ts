@@ -1,9 +1,9 @@
 import { findDataEndpointKind, listHostNames } from '../../aws/data-endpoints.ts';
 import { type CheckContext, ignoreAbsent } from '../../checks/check.ts';
 import type { ServiceContainers } from '../../compute/containers.ts';
+import { dropUnresolvedNames } from '../../compute/env-references.ts';
 import { findDatabase, HOST_PATTERN, isMovedBy } from '../checks/database-hosts.ts';
 import { readDatabase } from '../resources.ts';
-import { dropUnresolvedNames } from './env-references.ts';
 
 /**
  * Where a database's host leads after a promote. `home`: any database there. `reader`: it refuses writes. `seed`: a

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { fail, ignoreAbsent, markNotChecked, PASS, type ReadinessCheck } from '../../checks/check.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
-import { checkEachEnvReference } from './env-references.ts';
+import { checkEachEnvReference } from '../../compute/env-references.ts';
 
 const ReplicaSchema = v.object({ RegionName: v.string(), Status: v.string() });
 const PoolSchema = v.object({ UserPool: v.object({ EstimatedNumberOfUsers: v.number() }) });

@@ -1,5 +1,5 @@
+import { awaitsRedrive } from '../../jobs/move-jobs.ts';
 import { isGroupRound } from '../../operation/groups/groups.ts';
-import { awaitsRedrive } from '../../operation/jobs.ts';
 import { getCurrentRound, type Operation } from '../../operation/operation.ts';
 import { listPausedSteps } from './state.ts';
 import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread-events.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { areFedAlike, chooseBatch, findSharedSender } from '../../../core/aws/queues.ts';
+import { chooseBatch } from '../../../core/aws/queues.ts';
+import { areFedAlike, findSharedSender } from '../../../core/jobs/senders.ts';
 import { getShop } from '../fixture.ts';
 
 test('a batch has one job of each FIFO group, stays within 1 MiB, and is never empty', () => {

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { ok } from '../base/result.ts';
-import type { Topology } from './placement/topology.ts';
-import type { PlanResult } from './plan.ts';
+import type { Topology } from '../plan/placement/topology.ts';
+import type { PlanResult } from '../plan/plan.ts';
 
 /** Records the older dead letters, so that the move is not blamed for them. Its hash stays the same. Pure. */
 export function withDeadLetterCounts(

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ok } from '../../../core/base/result.ts';
 import type { Job, QueueClient } from '../../../lambdas/aws/queues.ts';
-import { forgetExpiredBatches, forwardJobs, listHeldBatches } from '../../../lambdas/reconciler/carry-jobs.ts';
+import { forgetExpiredBatches, forwardJobs, listHeldBatches } from '../../../lambdas/jobs/forward-jobs.ts';
 
 const MIB = 1024 * 1024;
 const FAULT = { region: 'r', code: 'InternalError', mayPass: true, isOfMessage: true };

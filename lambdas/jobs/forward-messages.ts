@@ -1,22 +1,23 @@
-import { describeQueueFailure, findSharedSender, type JobObstacle } from '../../core/aws/queues.ts';
+import { describeQueueFailure, type JobObstacle } from '../../core/aws/queues.ts';
 import type { Side } from '../../core/base/side.ts';
 import { toEvents } from '../../core/events/events.ts';
 import type { JobsNote } from '../../core/events/notes.ts';
 import type { Readiness } from '../../core/events/readiness.ts';
-import { addVisitNote, findVisitJobs, type VisitJobs } from '../../core/evidence/standby-visit.ts';
-import { findEarlierDeadLetters, summarizeJobsNotes } from '../../core/operation/jobs.ts';
-import { findHoldAfterVisit, findJobRoute, type JobRoute } from '../../core/reconciler/job-route.ts';
-import { decideJobsNote, type JobsObserved } from '../../core/reconciler/jobs-note.ts';
+import { findEarlierDeadLetters, summarizeJobsNotes } from '../../core/jobs/move-jobs.ts';
+import { decideJobsNote, type JobsObserved } from '../../core/jobs/note.ts';
+import { findHoldAfterVisit, findJobRoute, type JobRoute } from '../../core/jobs/route.ts';
+import { findSharedSender } from '../../core/jobs/senders.ts';
+import { addVisitNote, findVisitJobs, type VisitJobs } from '../../core/jobs/standby-visit.ts';
 import { createQueueClients, type QueueClient, type QueueState } from '../aws/queues.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { createLimiter } from '../base/limiter.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { getLatestReadiness, readReadinessHistory } from '../evidence/readiness-history.ts';
-import { getVisitJobsStream, readStandbyVisit, readVisitJobs } from '../evidence/standby-visit.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
-import { forgetExpiredBatches, forwardJobs, listHeldBatches } from './carry-jobs.ts';
+import { forgetExpiredBatches, forwardJobs, listHeldBatches } from './forward-jobs.ts';
+import { getVisitJobsStream, readStandbyVisit, readVisitJobs } from './standby-visit.ts';
 
 /** A throttled call has had no effect, so more tries double no job. */
 const RETRY = { timeout_ms: 3_000, attempts: 2, throttledAttempts: 4, isBestEffort: true };

@@ -1,16 +1,11 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Stream } from '../../core/base/streams.ts';
 import { toEvents } from '../../core/events/events.ts';
-import {
-  findStandbyVisit,
-  findVisitJobs,
-  type StandbyVisit,
-  type VisitJobs,
-} from '../../core/evidence/standby-visit.ts';
+import { findStandbyVisit, findVisitJobs, type StandbyVisit, type VisitJobs } from '../../core/jobs/standby-visit.ts';
 import { doJobsFollow } from '../../core/plan/job-notices.ts';
 import { tryCall } from '../base/errors.ts';
+import { readPlacements } from '../evidence/placement-history.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import { readPlacements } from './placement-history.ts';
 
 /** Returns the last visit, if its jobs would follow and the ledger answers. */
 export async function readStandbyVisit(

@@ -9,8 +9,8 @@ import { isListedSince } from '../../core/plan/unlisted-work.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { createClientConfig } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
-import { INTERACTIVE_LIMITS } from './limits.ts';
-import { countStandbyJobs } from './standby-jobs.ts';
+import { INTERACTIVE_LIMITS } from '../plan/limits.ts';
+import { countStandbyJobs } from '../plan/standby-jobs.ts';
 
 /**
  * Brings readiness's findings about queues and streams up to date, because muster.yaml may have changed since its last

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pairQueues, type QueueAddress } from '../../../core/data/queues.ts';
+import { pairQueues, type QueueAddress } from '../../../core/jobs/queue-names.ts';
 import { type Random, seeded } from '../../../simulator/random.ts';
 
 const [HOME, STANDBY] = ['us-east-1', 'us-west-2'];

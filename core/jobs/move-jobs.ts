@@ -2,12 +2,12 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import type { Side } from '../base/side.ts';
 import type { DeadLetters, JobsNote } from '../events/notes.ts';
+import { findIntentHolder, isBackHomeWithoutFailback } from '../operation/intent.ts';
+import type { Operation } from '../operation/operation.ts';
+import { isWriterBackInOldRegion } from '../operation/writer-reversal.ts';
 import { keepsOwnJobs } from '../plan/job-notices.ts';
 import { isMoveFromHome } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
-import { findIntentHolder, isBackHomeWithoutFailback } from './intent.ts';
-import type { Operation } from './operation.ts';
-import { isWriterBackInOldRegion } from './writer-reversal.ts';
 
 /** What the ledger knows of the jobs that a move has left in one region. */
 export interface MoveJobs {

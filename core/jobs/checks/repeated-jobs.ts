@@ -1,4 +1,3 @@
-import { areFedAlike } from '../../aws/queues.ts';
 import { servesBoth } from '../../base/config/serves.ts';
 import { SIDES } from '../../base/side.ts';
 import {
@@ -14,6 +13,7 @@ import {
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { keepsOwnJobs } from '../../plan/job-notices.ts';
 import { describeStandbyJobs } from '../../plan/standby-jobs.ts';
+import { areFedAlike } from '../senders.ts';
 import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
 import { findQueuePairs } from './queue-pairs.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { findHoldAfterVisit, findJobRoute } from '../../../core/jobs/route.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { findHoldAfterVisit, findJobRoute } from '../../../core/reconciler/job-route.ts';
 import { noReturnAt, operationEnded, timeAt_ms } from '../../lambdas/reconciler/operations.ts';
 import { approvedOperation, eventAt, HOME, STANDBY, timeAt } from '../fixture.ts';
 import { buildFencedPromote, buildPromote, jobsNoted, SHOP_WITH_QUEUE } from '../jobs.ts';

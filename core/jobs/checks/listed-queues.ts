@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import { findSharedSender } from '../../aws/queues.ts';
 import { SIDES, type Side } from '../../base/side.ts';
 import {
   addPlace,
@@ -12,6 +11,7 @@ import {
   toIsolatedReader,
   warn,
 } from '../../checks/check.ts';
+import { findSharedSender } from '../senders.ts';
 
 export type QueuePair = Readonly<Record<Side, string>>;
 

@@ -1,13 +1,13 @@
-import { areFedAlike } from '../../aws/queues.ts';
 import { servesBoth } from '../../base/config/serves.ts';
 import { getOtherSide, getSide, SIDES, type Side } from '../../base/side.ts';
 import { type CheckContext, ignoreAbsent, ReadError } from '../../checks/check.ts';
 import { isOutOfReach } from '../../checks/reach.ts';
+import { dropUnresolvedNames } from '../../compute/env-references.ts';
 import { readServiceContainers } from '../../compute/read-containers.ts';
-import { listQueueNames, pairQueues, type QueueAddress } from '../../data/queues.ts';
 import { listMappings } from '../../data/streams.ts';
 import { isServerless, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
-import { dropUnresolvedNames } from '../containers/env-references.ts';
+import { listQueueNames, pairQueues, type QueueAddress } from '../queue-names.ts';
+import { areFedAlike } from '../senders.ts';
 import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
 import { readMapping } from './read-mapping.ts';
 

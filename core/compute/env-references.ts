@@ -1,9 +1,9 @@
-import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { KIND_TRAITS } from '../../base/kinds.ts';
-import { type CheckContext, type CheckOutcome, checkEach } from '../../checks/check.ts';
-import { findCounterpart } from '../../compute/containers.ts';
-import { checkEachService, readServiceContainers } from '../../compute/read-containers.ts';
-import { listSwitchesOfKind } from '../../drivers/switches.ts';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { KIND_TRAITS } from '../base/kinds.ts';
+import { type CheckContext, type CheckOutcome, checkEach } from '../checks/check.ts';
+import { listSwitchesOfKind } from '../drivers/switches.ts';
+import { findCounterpart } from './containers.ts';
+import { checkEachService, readServiceContainers } from './read-containers.ts';
 
 /** A reference to a resource, such as a queue or a cache, in an environment variable of home's tasks. */
 export interface EnvReference {

@@ -1,7 +1,7 @@
 import { expect, vi } from 'vitest';
 import type { JobsNote } from '../../../core/events/notes.ts';
+import { forwardMessages } from '../../../lambdas/jobs/forward-messages.ts';
 import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
-import { forwardMessages } from '../../../lambdas/reconciler/forward-messages.ts';
 import { AwsError, type Call } from '../../../simulator/aws/service.ts';
 import type { Queue } from '../../../simulator/aws/services/sqs/queue.ts';
 import { createSqs } from '../../../simulator/aws/services/sqs/sqs.ts';
@@ -11,9 +11,9 @@ import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
 import { withFacts } from '../../core/jobs.ts';
 import { AWAY } from '../../core/placed.ts';
 import { clientError, fakeAws } from '../aws.ts';
+import { approvedAt, fenceStepDone, noReturnAt, operationEnded } from '../reconciler/operations.ts';
+import { setUpReconciler } from '../reconciler/set-up-reconciler.ts';
 import { stubPlacement } from '../stub-placement.ts';
-import { approvedAt, fenceStepDone, noReturnAt, operationEnded } from './operations.ts';
-import { setUpReconciler } from './set-up-reconciler.ts';
 
 const PROMOTED = [...approvedAt(60), fenceStepDone('fenced', 70), noReturnAt(80), operationEnded('succeeded', 400)];
 export const START_S = 500;

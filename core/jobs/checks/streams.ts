@@ -11,8 +11,8 @@ import {
   warn,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
-import { listQueueNames } from '../../data/queues.ts';
 import { formatReplayWarning, isGlobalTableStream, listMappings, listPossibleReplayers } from '../../data/streams.ts';
+import { listQueueNames } from '../queue-names.ts';
 import { readQueuePolicies } from './listed-queues.ts';
 import { type Mapping, readMapping } from './read-mapping.ts';
 import { checkRepeatedJobs } from './repeated-jobs.ts';

@@ -6,7 +6,7 @@ import type { Topology } from '../../core/plan/placement/topology.ts';
 import { createQueueClients, type QueueClient } from '../aws/queues.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { startWaitBudget, type WaitBudget, withWaitBudget } from '../base/wait-budget.ts';
-import { INTERACTIVE_LIMITS } from './limits.ts';
+import { INTERACTIVE_LIMITS } from '../plan/limits.ts';
 
 /**
  * Counts one side's jobs and dead letters, beside an observation, and adds the numbers to it. A number is absent if its

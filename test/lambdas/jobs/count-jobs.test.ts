@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { withWaitingJobs } from '../../../lambdas/plan/count-jobs.ts';
+import { withWaitingJobs } from '../../../lambdas/jobs/count-jobs.ts';
 import { buildTopology, HOME } from '../../core/fixture.ts';
 import { SHOP_WITH_QUEUE } from '../../core/jobs.ts';
 import { answerInTurn, clientError, fakeAws } from '../aws.ts';

@@ -1,7 +1,7 @@
 import { formatCount } from '../base/units.ts';
 import type { DeadLetters } from '../events/notes.ts';
-import { awaitsRedrive, listDeadLetters, type MoveJobs } from '../operation/jobs.ts';
-import { formatUtc } from './text.ts';
+import { formatUtc } from '../wording/text.ts';
+import { awaitsRedrive, listDeadLetters, type MoveJobs } from './move-jobs.ts';
 
 export const MISSING_JOBS_TEXT = 'Others may have expired, or may be in a dead-letter queue.';
 

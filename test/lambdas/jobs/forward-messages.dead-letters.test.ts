@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { JobsNote } from '../../../core/events/notes.ts';
 import { HOME } from '../../core/fixture.ts';
 import { clientError, listInputs } from '../aws.ts';
-import { timeAt_ms } from './operations.ts';
+import { timeAt_ms } from '../reconciler/operations.ts';
 import { addJobs, type Options, START_S, setUp } from './set-up-queues.ts';
 
 beforeEach(() => {

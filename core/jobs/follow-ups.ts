@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
-import { findMoveJobs, findMoveWithJobs, mayJobsWait } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
 import { formatList, quoteText } from '../wording/block-kit.ts';
-import { listRedriveAdvice } from '../wording/jobs.ts';
+import { findMoveJobs, findMoveWithJobs, mayJobsWait } from './move-jobs.ts';
+import { listRedriveAdvice } from './wording.ts';
 
 /** Jobs wait in the region that the application has left, or Muster does not know that none do. */
 export interface JobsFollowUp {

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { forwardMessages } from '../../../lambdas/reconciler/forward-messages.ts';
+import { forwardMessages } from '../../../lambdas/jobs/forward-messages.ts';
 import type { Queue } from '../../../simulator/aws/services/sqs/queue.ts';
 import { seeded } from '../../../simulator/random.ts';
 import { getShop, HOME, STANDBY } from '../../core/fixture.ts';
 import { buildFencedPromote } from '../../core/jobs.ts';
 import { AT_HOME, AWAY } from '../../core/placed.ts';
 import { clientError, fakeAws, listInputs, timeoutError } from '../aws.ts';
+import { operationEnded, timeAt_ms } from '../reconciler/operations.ts';
 import { stubPlacement } from '../stub-placement.ts';
-import { operationEnded, timeAt_ms } from './operations.ts';
 import { addJobs, listBodies, START_S, setUp } from './set-up-queues.ts';
 
 beforeEach(() => {

@@ -4,11 +4,11 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 import { formatCount } from '../base/units.ts';
 import type { DeadLetters, JobsNote } from '../events/notes.ts';
-import { awaitsRedrive, findEarlierDeadLetters, findMoveJobs, type JobsNotes } from '../operation/jobs.ts';
 import { secondsSince } from '../operation/waiting.ts';
-import { MISSING_JOBS_TEXT } from '../wording/jobs.ts';
 import { formatUtc } from '../wording/text.ts';
-import type { JobRoute } from './job-route.ts';
+import { awaitsRedrive, findEarlierDeadLetters, findMoveJobs, type JobsNotes } from './move-jobs.ts';
+import type { JobRoute } from './route.ts';
+import { MISSING_JOBS_TEXT } from './wording.ts';
 
 /** What the reconciler has seen of a queue. */
 export interface JobsObserved {

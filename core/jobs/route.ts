@@ -4,13 +4,13 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { getOtherSide, type Side } from '../base/side.ts';
 import { listFindingSubjects } from '../checks/finding-ids.ts';
 import type { Readiness } from '../events/readiness.ts';
-import type { StandbyVisit } from '../evidence/standby-visit.ts';
 import { RECENT_OPERATION_COUNT } from '../ledger/operation-index.ts';
 import { isMoveUnderWay } from '../operation/intent.ts';
-import { findMoveJobs, findMoveWithJobs, getVacatedSide, mayJobsWait } from '../operation/jobs.ts';
 import type { Operation } from '../operation/operation.ts';
 import { secondsSince } from '../operation/waiting.ts';
 import { doJobsFollow } from '../plan/job-notices.ts';
+import { findMoveJobs, findMoveWithJobs, getVacatedSide, mayJobsWait } from './move-jobs.ts';
+import type { StandbyVisit } from './standby-visit.ts';
 
 /** The way that jobs must go, and what has left them: a move, or a visit of users whom DNS alone led to the standby. */
 export type JobRoute = Way &

@@ -1,7 +1,7 @@
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { OperationKind } from '../../../core/base/kinds.ts';
-import { withCurrentJobEvidence } from '../../../lambdas/plan/job-evidence.ts';
+import { withCurrentJobEvidence } from '../../../lambdas/jobs/evidence.ts';
 import { INTERACTIVE_LIMITS } from '../../../lambdas/plan/limits.ts';
 import { getShop } from '../../core/fixture.ts';
 import { answerInTurn, clientError, fakeAws, timeoutError } from '../aws.ts';

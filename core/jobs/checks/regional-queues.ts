@@ -12,8 +12,8 @@ import {
   warnOfHome,
 } from '../../checks/check.ts';
 import { isOutOfReach } from '../../checks/reach.ts';
-import { formatQueueUrl, pairQueues, parseQueue, QUEUE_PATTERN, type QueueAddress } from '../../data/queues.ts';
-import { checkEachEnvReference, type EnvReference } from './env-references.ts';
+import { checkEachEnvReference, type EnvReference } from '../../compute/env-references.ts';
+import { formatQueueUrl, pairQueues, parseQueue, QUEUE_PATTERN, type QueueAddress } from '../queue-names.ts';
 
 /** A larger backlog at home gets a warning, because a lost home would keep it. */
 const MAX_BACKLOG_MESSAGES = 1_000;

@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getMode, mayMove } from '../base/mode.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
-import { findStandbyVisit, type StandbyVisit, type VisitJobs } from '../evidence/standby-visit.ts';
 import { keepsOwnJobs } from '../plan/job-notices.ts';
 import { formatList } from '../wording/block-kit.ts';
-import { formatJobs } from '../wording/jobs.ts';
-import { mayStillBeQueued } from './job-route.ts';
+import { mayStillBeQueued } from './route.ts';
+import { findStandbyVisit, type StandbyVisit, type VisitJobs } from './standby-visit.ts';
+import { formatJobs } from './wording.ts';
 
 /** Returns the last visit to the standby, if its users may have left jobs there that have not expired. */
 export function findJobsVisit(
