@@ -95,3 +95,13 @@ test('a driver that hangs does not stop the reads of another application’s dri
     await expect(readDriver(read, { ...question, functionName })).rejects.toMatchObject({ why: 'silent' });
   expect(await readDriver(read, { ...question, functionName: 'shop' })).toMatchObject({ ok: true });
 });
+
+test.each([
+  ['KmsAccessDeniedException', 'denied'],
+  ['KmsInvalidStateException', 'denied'],
+  ['KmsThrottlingException', 'silent'],
+])('a workflow’s encrypted definition that fails with %s is %s', async (name, why) => {
+  const error = Object.assign(new Error('no key'), { name, $fault: 'client', $metadata: { httpStatusCode: 400 } });
+  const { read } = openReader(() => Promise.reject(error));
+  await expect(read({ ...REQUEST, action: 'states:DescribeStateMachine' })).rejects.toMatchObject({ why });
+});
