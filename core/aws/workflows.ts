@@ -5,7 +5,7 @@ export const isTeamWorkflow = ({ name = '' }: { readonly name?: string | undefin
 
 /** Returns whether the definition of a state machine names a function, alone or in an ARN. */
 export const callsFunction = (definition: string, name: string): boolean =>
-  new RegExp(`(:function:|"FunctionName":\\s*")${name}[":]`).test(definition);
+  new RegExp(`(:function:|"FunctionName"\\s*:\\s*")${name}[":]`).test(definition);
 
 /** Returns whether a state machine itself changes a DynamoDB table, without a function. */
 export const writesTable = (definition: string, name: string): boolean =>
