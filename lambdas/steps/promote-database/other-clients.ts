@@ -41,7 +41,7 @@ export function judgeOtherClients(
     }
 
     // Muster pauses all the same, so that Skip is at hand for a proxy's pool, which never closes.
-    const why = `Stopped functions stay connected for minutes, but any other client’s writes would be lost. The old database in ${plan.from} has ${connections}: stop other clients, if you have any. ${skipAdvice}. To shorten this wait, set \`idle_session_timeout\` (PostgreSQL) or \`wait_timeout\` (MySQL, MariaDB) for the functions’ sessions`;
+    const why = `Stopped functions stay connected for minutes, but any other client’s writes would be lost. The old database in ${plan.from} has ${connections}: stop other clients, if you have any. ${skipAdvice}. To shorten later moves, set \`idle_session_timeout\` (PostgreSQL 14+) or \`wait_timeout\` (MySQL, MariaDB) for the functions’ sessions`;
     return { do: 'pause', why, options: { ...options, quietUntil } };
   }
   if (now_ms - since_ms < METRIC_WAIT_S * 1000)
