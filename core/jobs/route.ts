@@ -82,7 +82,7 @@ export function findHoldAfterVisit(
 
   const reason = hadJobs ? 'the queue had jobs' : 'without the check stream-workers, the queue may have had jobs';
   return {
-    cause: `Muster holds them back, because ${reason} before users came, and ${app.home} may have run the same`,
+    cause: `Muster leaves them there, because ${reason} before users came, and ${app.home} may have run the same`,
     fix: `Delete those that must not run. Then add ${queue} to readiness.accept in muster.yaml, and deploy`,
     mayPass: false,
   };

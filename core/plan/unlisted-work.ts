@@ -1,7 +1,7 @@
 /** Readiness's findings about the functions and workflows that muster.yaml lacks, as far as plans use them. */
 
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { formatFindingId } from '../checks/finding-ids.ts';
+import { formatFindingId, hasIdPrefix } from '../checks/finding-ids.ts';
 import { listServicesOfKind } from '../compute/rules.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import { listMappings } from '../data/streams.ts';
@@ -22,5 +22,5 @@ export const listSolvedIdPrefixes = (app: ApplicationConfig): readonly string[] 
 ];
 
 /** Returns whether muster.yaml has gained a finding's consumer or task since readiness ran, which may be an hour ago. */
-export const isListedSince = ({ id }: { readonly id: string }, app: ApplicationConfig): boolean =>
-  listSolvedIdPrefixes(app).some((prefix) => id.startsWith(prefix));
+export const isListedSince = (finding: { readonly id: string }, app: ApplicationConfig): boolean =>
+  hasIdPrefix(finding, listSolvedIdPrefixes(app));

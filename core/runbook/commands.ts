@@ -280,7 +280,7 @@ export const buildFinishStartStep = (app: ApplicationConfig): ManualStep => ({
   plannedOrder: 10.5,
   commands: listAfterStartCommands(app, 'standby'),
   expectedResult: 'no error.',
-  troubleshooting: 'go on, and repeat it later: users are served without it.',
+  troubleshooting: 'go on, and repeat it later. The services run without it.',
 });
 
 function buildVerifyStep(app: ApplicationConfig): ManualStep {

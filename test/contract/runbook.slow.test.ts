@@ -103,13 +103,14 @@ describe('the exported scripts', () => {
     expect(commands.filter(({ options }) => !options.includes('region')).map(({ line }) => line)).toEqual([]);
   });
 
-  test('the runbook scripts delete only a function’s reserved concurrency, listener rules and S3 objects', () => {
+  test('the runbook scripts delete only a function’s concurrency settings, listener rules and S3 objects', () => {
     const deleting = scripts.flatMap(({ text }) =>
       commandsOfScript(text).filter(({ operation }) => /^(delete|terminate)/.test(operation)),
     );
     expect([...new Set(deleting.map(({ operation }) => operation))].sort()).toEqual([
       'delete-function-concurrency',
       'delete-object',
+      'delete-provisioned-concurrency-config',
       'delete-rule',
     ]);
   });

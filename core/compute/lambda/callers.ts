@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import { type CheckContext, type CheckOutcome, fail } from '../../checks/check.ts';
+import { formatFindingId } from '../../checks/finding-ids.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
 import type { ServiceOfKind } from '../rules.ts';
 
@@ -43,7 +44,7 @@ export async function checkMappings(
   return mappings.flatMap(({ UUID, name, State }) => {
     if (!service[side].functions.includes(name) || workerIds.includes(UUID) || State === 'Disabled') return [];
     return fail(
-      `mapping ${UUID}`,
+      formatFindingId({ kind: 'mapping', subject: UUID }),
       `the mapping ${UUID} feeds ${name} in ${region}. While Muster stops the function, its messages can expire or go to a dead-letter queue`,
       'add the mapping to `workers`, or give it a function of its own',
     );
@@ -108,7 +109,7 @@ export async function checkAsyncEvents(
     .filter((_, index) => hasOwnEvents(events[index]))
     .map((name) =>
       fail(
-        `events ${name} in ${app[side]}`,
+        formatFindingId({ kind: 'events', subject: `${name} in ${app[side]}` }),
         `${name} in ${app[side]} got asynchronous events in the last ${EVENT_HISTORY_DAYS} days. Lambda drops those while Muster stops the function`,
         `give those events a function of their own. If they only keep it warm, send them in both regions. Or remove ${name} from the service ${service.name}`,
       ),

@@ -16,7 +16,7 @@ const EVENT_DELIVERY_MS = 5_000;
 const REFUSAL = /Throttl|Kms|AccessDenied|ServiceUnavailable/;
 
 /** Where Muster must not forward, it hands the jobs to people. Any other obstacle leaves them Muster's duty. */
-const TOLD_PATTERN = /Muster forwards none with|Muster holds them back|its jobs would run twice/;
+const TOLD_PATTERN = /Muster forwards none with|Muster leaves them there|its jobs would run twice/;
 
 const WORDS: Readonly<Partial<Record<Fate, string>>> = {
   twice: 'ran twice',

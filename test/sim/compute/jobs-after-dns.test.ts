@@ -49,7 +49,7 @@ test('DNS alone forwards nothing from a queue that had jobs before, and says so'
 
     expect(standby.list()).toHaveLength(260);
     for (const text of [story.readSlack(), await story.look('status shop')])
-      expect(text).toMatch(/260 jobs could not follow.*Muster holds them back.*add shop-jobs-a to readiness.accept/);
+      expect(text).toMatch(/260 jobs could not follow.*Muster leaves them there.*add shop-jobs-a to readiness.accept/);
   });
   expect(brokenRules).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { withFunctionCounts } from '../../../../core/base/config/lambda-services.ts';
-import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import { listNotChecked, ReadError } from '../../../../core/checks/check.ts';
-import { runHomeChecks } from '../../../../core/plan/home-checks.ts';
-import { getReadinessCheck } from '../../../../core/readiness/checks.ts';
-import { getShop, HOME } from '../../fixture.ts';
-import { type Answers, fakeAnswers, inStandby, NOW, runCheckWith } from '../../readiness/world.ts';
+import { withFunctionCounts } from '../../../core/base/config/lambda-services.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { listNotChecked, ReadError } from '../../../core/checks/check.ts';
+import { runHomeChecks } from '../../../core/plan/home-checks.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
+import { getShop, HOME } from '../fixture.ts';
+import { type Answers, fakeAnswers, inStandby, NOW, runCheckWith } from './world.ts';
 
 const buildApp = (home: string[], standby = home, change: object = {}): ApplicationConfig => ({
   ...getShop(),
