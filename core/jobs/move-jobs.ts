@@ -16,7 +16,7 @@ export interface MoveJobs {
   readonly queues: readonly QueueJobs[];
 }
 
-export interface QueueJobs {
+interface QueueJobs {
   /** The queue's name at home. */
   readonly queue: string;
   readonly isListed: boolean;

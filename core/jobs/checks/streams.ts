@@ -12,8 +12,6 @@ import {
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { formatReplayWarning, isGlobalTableStream, listMappings, listPossibleReplayers } from '../../data/streams.ts';
-import { listQueueNames } from '../queue-names.ts';
-import { readQueuePolicies } from './listed-queues.ts';
 import { type Mapping, readMapping } from './read-mapping.ts';
 import { checkRepeatedJobs } from './repeated-jobs.ts';
 
@@ -43,12 +41,6 @@ async function checkTableStreams(context: CheckContext): Promise<readonly CheckO
   const id = formatFindingId({ kind: 'replays', subject: names.join(', ') });
   const effect = mayMove(context.app) ? ', so Muster refuses a planned move' : '';
   return [fail(id, `${formatReplayWarning(names)}${effect}`, REPLAY_FIX)];
-}
-
-/** Returns the policy of the queue that a mapping reads, if it reads one. */
-export async function readSourcePolicy(context: CheckContext, side: Side, arn = ''): Promise<string | undefined> {
-  const [queue] = listQueueNames('', arn);
-  return queue && (await readQueuePolicies(context, side, queue.name))?.Policy;
 }
 
 /** Names each regional stream whose consumer the last move has switched off. The warning lasts for a day. */
