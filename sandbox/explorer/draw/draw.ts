@@ -35,6 +35,7 @@ import { drawPeople, withOldDialogs } from './draw-people.ts';
 import { withPromotedFollower } from './draw-promoted-follower.ts';
 import { withQueueFaults } from './draw-queue-faults.ts';
 import { withRefusedPages } from './draw-refused-pages.ts';
+import { withRefusedStart } from './draw-refused-start.ts';
 import { withRefusedStop } from './draw-refused-stop.ts';
 import { withRefusingHome } from './draw-refusing-home.ts';
 import { withRestoredDatabase } from './draw-restored-database.ts';
@@ -196,7 +197,8 @@ function drawRunOfMainEntrance(target: Target, seed: string): Run {
   const withCopy = withCopiedVariables(seeded(`copied-variables/${seed}`), withRestore, isPossible);
   const withRoute = withUnlistedRoute(seeded(`unlisted-route/${seed}`), withCopy, isPossible);
   const withRefusals = withRefusingHome(seeded(`refusing-home/${seed}`), withRoute, app);
-  const withStop = withRefusedStop(seeded(`refused-stop/${seed}`), withRefusals, isPossible);
+  const withStart = withRefusedStart(seeded(`refused-start/${seed}`), withRefusals, isPossible);
+  const withStop = withRefusedStop(seeded(`refused-stop/${seed}`), withStart, isPossible);
   const withAnswer = withLateAnswer(seeded(`late-answer/${seed}`), withStop, isPossible);
   return withRefusedPages(seeded(`refused-pages/${seed}`), withAnswer);
 }
