@@ -7,7 +7,7 @@ import { shouldCheckUsersBefore } from '../../core/operation/users.ts';
 import { getLastDecisionTime, getPollInterval_s } from '../../core/operation/waiting.ts';
 import type { StepResult } from '../../core/runner/protocol.ts';
 import { formatActOfPlan } from '../../core/wording/acts.ts';
-import { countAttempts, toCallFailure } from '../base/errors.ts';
+import { countAttempts, toCallFailure, wasPartlyDone } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import { withholdCall } from './call-clearance.ts';
@@ -171,7 +171,8 @@ async function handleFailedChange(
   if (!isRefused) return undefined;
   if (handling?.do === 'fail') return finishStep(deps, operation, id, 'failed', handling.why);
 
-  const isFirstTry = !wasChangeTried(stepChange, context.state);
+  // An earlier call of the same change counts as an earlier try, so that the act stays for an undo.
+  const isFirstTry = !wasChangeTried(stepChange, context.state) && !wasPartlyDone(error);
   const tryWithdrawCall = (): Promise<boolean> =>
     withdrawRefusedCall(deps, operation, id, stepChange.act, failure.text, { isFirstTry });
   if (handling?.allowsAbortUntilRetry) await tryWithdrawCall();

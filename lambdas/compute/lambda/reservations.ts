@@ -44,13 +44,15 @@ export function createSetter(
     );
     // An undo keeps the count from before Muster's first change, but may have the list from a later one.
     const keptStopped = desired + stoppedParts.length <= functions.length ? stoppedParts : [];
+    let isPartlyDone = false;
     const change = async (name: string): Promise<void> => {
       if (desired === 0 || keptStopped.includes(name)) await stop(lambda, name);
       // A function that runs keeps its reservation, which people may have raised during the incident.
       else if (await isStopped(lambda, name)) {
         await waitForTurn(quotaKey);
         await reserve(lambda, name, findReservation(place, name));
-      }
+      } else return;
+      isPartlyDone = true;
     };
 
     // A function that Lambda refuses must not keep the others as they are.
@@ -63,7 +65,7 @@ export function createSetter(
     );
 
     const refusal = refusals.find((error) => !isNotFoundError(error) || refusals.length === functions.length);
-    if (refusal !== undefined) throw refusal;
+    if (refusal !== undefined) throw Object.assign(refusal as Error, { isPartlyDone });
   }
 
   return set;

@@ -28,8 +28,8 @@ export async function observeStartingServices(
   previous?: PreviousObservation<StartingServices>,
 ): Promise<StartingServices> {
   const { app, now_ms, operation, state } = context;
-  // A rescue leaves functions that seem to run to `verify`, unless this step has tried to start some. A refusal removes
-  // its act, although other functions may have started.
+  // A rescue leaves functions that seem to run to `verify`, unless this step has tried to start some. A refusal that
+  // changed nothing removes its act.
   const hasStartedFunctions = state?.acts.some(({ change }) =>
     app.services.some((service) => change && isServerless(service) && isSameResource(change.resource, service)),
   );
