@@ -159,6 +159,8 @@ export type Note =
   /** After a skipped `scale-out`, AWS has accepted the service's count. `capacity-reached` follows when the tasks run. */
   | { readonly kind: 'capacity-set'; readonly service: string }
   | { readonly kind: 'capacity-reached'; readonly service: string; readonly running: number }
+  /** Whether a service that serves users has a stopped function in the target region. Recorded when that changes. */
+  | { readonly kind: 'functions-read'; readonly service: string; readonly hasStopped: boolean; readonly words: string }
   /** What became of services that Muster had stopped, and muster.yaml no longer lists. `commands` start those that it could not. */
   | {
       readonly kind: 'removed-services';

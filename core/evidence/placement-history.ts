@@ -224,7 +224,11 @@ function fingerprintPlacement({
           pickIfKnown(behindPage, ({ result }) => result),
           pickIfKnown(showsPage),
           pickIfKnown(cluster, (value) => [value.isDown, takesNoWrites(value), value.failure !== undefined]),
-          pickByName(services, ({ desired, running }) => [desired > 0, running > 0]),
+          pickByName(services, ({ desired, hasStoppedParts, running }) => [
+            desired > 0,
+            running > 0,
+            hasStoppedParts === true,
+          ]),
           pickByName(workers),
           ...(answeringEntrance ? [answeringEntrance.mayServe] : []),
         ];

@@ -20,6 +20,7 @@ import { listNextActions, type NextAction } from '../slack/messages/next-action.
 import { findOpenApproval, getPhase } from '../slack/messages/state.ts';
 import { isWaitingForWave } from '../steps/preflight/wave-wait.ts';
 import { listFailedPages } from '../steps/verify/failed-smoke-tests.ts';
+import { listStoppedServices } from '../steps/verify/stopped-functions.ts';
 import { formatList } from '../wording/block-kit.ts';
 import { listMoves } from './own-moves.ts';
 import type { GroupView } from './view.ts';
@@ -90,6 +91,8 @@ export function formatMemberState(member: Operation, config: Config, now: string
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return phase.outcome.toUpperCase();
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
   if (listFailedPages(member).length > 0) return 'Moved, but a smoke test FAILED';
+  if (hasReachedGoal(member, 'verify') && listStoppedServices(member).length > 0)
+    return 'Moved, but functions are STOPPED';
   const isServed = hasTargetServedUsers(member) || member.steps.get('verify')?.outcome === 'done';
   if (isServed && hasReachedGoal(member, 'verify')) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';

@@ -8,6 +8,7 @@ import { areWritesUntried } from '../plan/untried-writes.ts';
 import { formatOutageSentence } from '../slack/messages/measured.ts';
 import { findIsolationResult } from '../steps/isolate/result.ts';
 import { describeFailedPages } from '../steps/verify/failed-smoke-tests.ts';
+import { describeStoppedAtVerify } from '../steps/verify/stopped-functions.ts';
 import { findProbableLoss, formatDowntime, formatUpperBound, getDowntimeRange } from '../wording/figures.ts';
 import { formatStoreLosses, formatUnconfirmedLoss } from '../wording/stores.ts';
 import { formatDuration } from '../wording/text.ts';
@@ -111,7 +112,10 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   const { ended, plan, steps } = operation;
   const { recoveryTarget_s, lossTarget_s } = getRecoveryTargets(app);
   const verifyStep = steps.get('verify');
-  const shortfall = verifyStep?.outcome === 'done' ? describeFailedPages(operation) : verifyStep?.outcome;
+  const shortfall =
+    verifyStep?.outcome === 'done'
+      ? (describeStoppedAtVerify(operation) ?? describeFailedPages(operation))
+      : verifyStep?.outcome;
   // A missed criterion keeps its name, because the hash of a report covers the finding that quotes it.
   const isOnlyHealthy = areWritesUntried(app) && shortfall === undefined;
   const verifyCriterion: ReportCriterion = {

@@ -151,7 +151,10 @@ export function buildApplicationStatus(
   const placement = toPlacement(topology, app);
   const newestMove = recentOperations.find(({ plan }) => isMove(plan));
   const observedUsers = withPlannedStop(diagnoseUsers(summarizeUsers(placement), newestMove), newestMove);
-  const users = buildUsersStatus(topology, placement, observedUsers, app);
+  const users = buildUsersStatus(topology, placement, observedUsers, app, {
+    move: newestMove,
+    ...(verdictRecords?.known && verdictRecords.value),
+  });
 
   const dispute = findDispute(app, topology);
   const writerDown = checkWriterRuns(app, topology, 'standby');

@@ -139,6 +139,8 @@ export interface ApplicationStatus extends RecordObstacles {
     readonly alertSince?: string;
     /** The further entrances that failed the watch's last check. `canWrite` is then `unknown`. */
     readonly entranceFailure?: string;
+    /** Names the services with a stopped function in the users' region. If set, `canWrite` is `some`. */
+    readonly stoppedFunctions?: string;
     readonly isUnconfirmed?: true;
     /** No request of Muster writes, so `canWrite` rests on the health endpoint and on what AWS shows. */
     readonly areWritesUntried?: true;

@@ -57,7 +57,7 @@ export function formatUsersLine(status: StatusFacts): string {
     case 'none':
       return `${formatOutage('does not serve users')}${writeNote}`;
     case 'some':
-      return `${formatOutage('fails for some users')}${writeNote}`;
+      return `${formatOutage('fails for some users')}${writeNote}${users.stoppedFunctions ? ` ${users.stoppedFunctions}.` : ''}`;
     case 'all':
       if (pageFailure !== undefined) return `*${application} passes its health check, but ${pageFailure}.*`;
       if (users.isNameClosed)

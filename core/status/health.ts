@@ -8,20 +8,24 @@ import { isOutage, type UsersObserved } from '../plan/placement/users.ts';
 import { areWritesUnwatched } from '../plan/untried-writes.ts';
 import type { ApplicationStatus, HomeStatus } from './data.ts';
 import { withEmptyServices } from './empty-services.ts';
+import { type FunctionRecords, withStoppedFunctions } from './stopped-functions.ts';
 
 export function buildUsersStatus(
   topology: WatchedTopology,
   placement: Placement,
   observed: UsersObserved,
   app: ApplicationConfig,
+  records: FunctionRecords,
 ): ApplicationStatus['users'] {
+  const judged = withStoppedFunctions(judgeUsers(observed, topology.findings, placement), placement, app, records);
   const { alertSince, canWrite, entranceFailure, isNameClosed, mayAllFail, regions, writeDoubt, writeFailure } =
-    withEmptyServices(judgeUsers(observed, topology.findings, placement), placement, app);
+    withEmptyServices(judged, placement, app);
   return {
     canWrite,
     regions,
     ...(alertSince && { alertSince }),
     ...(entranceFailure && { entranceFailure }),
+    ...(judged.stoppedFunctions && { stoppedFunctions: judged.stoppedFunctions }),
     ...(isNameClosed && { isNameClosed }),
     ...(areWritesUnwatched(app) && { areWritesUntried: true }),
     ...(observed.isUnlocated && { isUnlocated: true }),

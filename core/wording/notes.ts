@@ -161,6 +161,7 @@ export function formatNote(note: Note): string {
     case 'listener-restored':
       return 'home serves all users, so Muster closed the standby’s listener again';
     case 'jobs':
+    case 'functions-read':
     case 'removed-services':
       return note.words;
     case 'capacity-kept':

@@ -8,6 +8,7 @@ import { isWorkerService } from '../../core/plan/capacity/capacity-calls.ts';
 import { canRaiseCapacityLater } from '../../core/reconciler/due.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { hasCapacityNote, listSkippedServices } from '../../core/steps/scale-out/skipped.ts';
+import { listFunctionNotes } from '../../core/steps/verify/stopped-functions.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
@@ -51,6 +52,7 @@ export async function retryScaleOut(
       ? undefined
       : planCapacityRaise(result.value, getLateCapacity(move, service));
     if (capacity !== undefined) {
+      for (const note of listFunctionNotes(move, service, result.value)) await record(note);
       if (await canStart(service, move, guard)) await tryCall(client.set(service, capacity));
     } else if (unreadParts === undefined) {
       await record(

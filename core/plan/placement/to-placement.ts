@@ -160,14 +160,18 @@ export function toClusterPlacement(cluster: ClusterObserved): ClusterPlacement {
   return lacksInstance && !placement.isDown ? { ...placement, status: 'no instance serves', isDown: true } : placement;
 }
 
-export function toServiceCount(service: ServiceCount): ServiceCount {
-  const { desired, running, managedBy, lastRegisteredAt, mayServeUnready } = service;
+export function toServiceCount(
+  service: ServiceCount & Pick<ServiceObserved, 'stoppedParts' | 'unreadCount'>,
+): ServiceCount {
+  const { desired, running, managedBy, lastRegisteredAt, mayServeUnready, stoppedParts, unreadCount } = service;
+  const hasStoppedParts = stoppedParts !== undefined && stoppedParts.length > 0;
   return {
     desired,
     running,
     ...(managedBy && { managedBy }),
     ...(lastRegisteredAt && { lastRegisteredAt }),
     ...(mayServeUnready && { mayServeUnready }),
+    ...(stoppedParts && (hasStoppedParts || unreadCount === undefined) && { hasStoppedParts }),
   };
 }
 

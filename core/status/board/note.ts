@@ -33,6 +33,7 @@ export function findFault(facts: BoardFacts): string | undefined {
     doNow && `${doNow}${otherTasks.length === 0 ? '' : ` The details have ${otherTasks.length} more.`}`,
     // An entrance's name begins this sentence, so it keeps its case.
     users?.entranceFailure && `${escapeEntities(users.entranceFailure)}.`,
+    users?.stoppedFunctions && `${users.stoppedFunctions}.`,
     pageFailure && `It passes its health check, but ${pageFailure}.`,
     ...faults,
   ].find((sentence) => typeof sentence === 'string');

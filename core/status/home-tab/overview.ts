@@ -39,6 +39,7 @@ import { buildDrillsStatus, buildReadinessStatus, type StatusLedgerRecords } fro
 import { findHomeDatabaseDown } from '../obstacles.ts';
 import { findRegionFailingUsers } from '../rotation.ts';
 import { findRecordedStayReason } from '../stay-reason.ts';
+import { withStoppedFunctions } from '../stopped-functions.ts';
 
 /** The ledger's newest records of one application. */
 export interface OverviewRecords {
@@ -168,7 +169,16 @@ export function buildOverview(
         ? toPlacementFacts(current.placement, app, isAway ? holder : undefined, current.passedWhilePassive)
         : undefined,
     location,
-    users: users && withEmptyServices(judgeUsers(users, findings, current?.placement), current?.placement, app),
+    users:
+      users &&
+      withEmptyServices(
+        withStoppedFunctions(judgeUsers(users, findings, current?.placement), current?.placement, app, {
+          ...records,
+          move: operations.find(({ plan }) => isMove(plan)),
+        }),
+        current?.placement,
+        app,
+      ),
     idleStandby: current && !isAway ? describeIdleStandby(current.placement, app) : undefined,
     repairs: current && describeRepairs(current.placement, app),
     outageSince: current?.outage?.since ?? null,

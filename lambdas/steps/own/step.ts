@@ -3,6 +3,7 @@ import type { Operation } from '../../../core/operation/operation.ts';
 import { buildOwnStepEvent, findOwnStep } from '../../../core/plan/own-steps.ts';
 import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { OwnStepDefinition } from '../../../core/steps/own/definition.ts';
+import { listStoppedServices } from '../../../core/steps/verify/stopped-functions.ts';
 import type { Decision, Step, StepContext } from '../../runner/step.ts';
 import { callOwnFunction, OWN_CALL_INTERVAL_S, type OwnFunctionAnswer } from './call.ts';
 
@@ -38,7 +39,8 @@ function getOwnStep(point: OwnStepPoint, operation: Operation): OwnStepConfig {
 
 function decideStart(point: OwnStepPoint, { operation }: StepContext): Decision<undefined> {
   // Run `served` only after a verified move, because it may announce publicly that users are served.
-  if (point === 'served' && operation.steps.get('verify')?.outcome !== 'done') {
+  const isVerified = operation.steps.get('verify')?.outcome === 'done' && listStoppedServices(operation).length === 0;
+  if (point === 'served' && !isVerified) {
     return { do: 'done', outcome: 'unconfirmed', detail: 'not run, because the move was not verified: do it by hand' };
   }
   const { function: name, ask: question = '', undo } = getOwnStep(point, operation);

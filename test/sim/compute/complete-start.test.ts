@@ -45,6 +45,8 @@ const refuseStart = (story: Story, name: string, code: string): Promise<() => vo
     },
   });
 
+const readHomeTab = async ({ world }: Story): Promise<string> => (await world.person('U0ANA').openHome()).text;
+
 async function leaveLostHome(story: Story): Promise<void> {
   story.setHomeServes(false);
   await story.wait(1);
@@ -76,7 +78,13 @@ test('a function that a skipped scale-out left stopped shows in the status, and 
     const failback = story.listOperations().at(-1);
     await story.wait(2);
     expect([failback?.steps.get('scale-out')?.outcome, listStoppedAtHome(story)]).toEqual(['skipped', ['pay']]);
-    expect(await story.look('status shop')).toMatch(/\(home\): api 7 of 8 functions/);
+    expect(await story.look('status shop')).toMatch(
+      /fails for some users.* api has stopped functions in us-east-2.*\(home\): api 7 of 8 functions/s,
+    );
+    expect(story.readSlack()).toContain('Not all users are served: api has stopped functions in us-east-2.');
+    expect(story.readSlack()).not.toMatch(/serves users from us-east-2|served in us-east-2|nothing changed/);
+    expect(failback?.ended?.report?.outage).toBeNull();
+    expect(await readHomeTab(story)).toContain('api has stopped functions in us-east-2');
     expect(story.readSlack()).not.toContain('has its capacity now');
 
     allow();
@@ -84,9 +92,28 @@ test('a function that a skipped scale-out left stopped shows in the status, and 
     expect(story.world.lambda.find(HOME, 'pay')?.spec.reservedConcurrency).toBe(200);
     expect(story.readSlack()).toContain('api has its capacity now: 8 running');
     expect(story.readUsers()).toEqual([`${HOME} ok>${HOME}`]);
+    expect(await story.look('status shop')).toContain('shop serves users from us-east-2');
+    expect(await readHomeTab(story)).not.toContain('has stopped functions');
   });
-  // After Skip, `verify` judges by its health checks and its test write, and those do not call `pay`.
-  expect(brokenRules.map(({ rule }) => rule)).toEqual(['words-are-true']);
+  expect(brokenRules).toEqual([]);
+});
+
+test('an abort stops the functions that had started before Lambda refused one', async () => {
+  const brokenRules = await tellStory(buildKiosk(), async (story) => {
+    await leaveLostHome(story);
+    await story.begin('home-start-refused');
+
+    await story.ask('failback shop');
+    await story.attendUntil(({ steps }) => steps.get('scale-out')?.status === 'paused');
+    expect(listStoppedAtHome(story)).toHaveLength(1);
+    expect(story.listOperations().at(-1)?.steps.get('scale-out')?.acts).toHaveLength(1);
+
+    await story.people.attend('abort', 10);
+    await story.wait(2);
+    expect(listStoppedAtHome(story)).toEqual(API);
+    expect(story.readSlack()).not.toContain('and nothing changed');
+  });
+  expect(brokenRules).toEqual([]);
 });
 
 test('a rescue that has to start the standby lets no user in before every function runs', async () => {
