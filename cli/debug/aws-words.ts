@@ -31,7 +31,7 @@ Incompatibility Incompatible Incomplete Incorrect Increase Index Ingress Initiat
 Instance Instances Insufficient Integration Intelligent Interface Interfaces Internal Internet Invalid Invalidation
 Inventory Invocation Invoke Invoked Iops Ip Ipam Ipv Irreversible Item Items Iterator JWT Job Jobs KMS Key Keys
 Kinesis Kms Ks Lambda Large Last Launch Layer Leading Length Lens Level Lifecycle Limit Limits Link Linked List
-Listener Listeners Load Local Location Lock Log Logging Login Logs Long Lookup MFA Mac Machine Maintenance Malformed
+Listener Listeners Load Local Location Lock Log Logging Login Logs Long Lookup MFA Mac Machine Machines Maintenance Malformed
 Managed Management Manager Many Mapping Mappings Marker Material Max Media Message Metadata Metering Method Metric
 Metrics Migration Mirror Mismatch Missing Mode Model Modification Modifications Modified Modify Monitoring Mount Move
 Multi Multicast Multipart Mute My Name Names Namespace Nat Network Networking Next No Node Nodegroup Nodes Normalized

@@ -1,5 +1,5 @@
 import { mayMove } from '../../base/mode.ts';
-import { getOtherSide, type Side } from '../../base/side.ts';
+import { getOtherSide } from '../../base/side.ts';
 import {
   type CheckContext,
   type CheckOutcome,
