@@ -146,7 +146,8 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     configure: inShop(({ verify }, value) =>
       value === 'unsaid' ? {} : { verify: { ...verify, needsWriter: value === 'yes' } },
     ),
-    seed: (value) => ({ healthNeedsWriter: value !== 'no' }),
+    // Otherwise each application behaves as its own key says.
+    seed: (value) => (value === 'unsaid' ? { healthNeedsWriter: true } : {}),
   }),
   fence: define({ values: oneIn(3), configure: withListener }),
   caches: define({ values: oneIn(6), configure: inShop(() => ({ caches: CACHES })) }),

@@ -1,6 +1,6 @@
 import type { Operation } from '../../../core/operation/operation.ts';
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
-import type { World } from '../../world/world.ts';
+import { ACCOUNT, type World } from '../../world/world.ts';
 import {
   ANA,
   approve,
@@ -26,7 +26,10 @@ const LISTENER =
 
 /** Adds `fence.listeners` to the shop, so that home's load balancer rejects users while home is fenced. */
 export const withListener: NonNullable<Scenario['config']> = (config) =>
-  changeShop(config, (shop) => ({ ...shop, fence: { listeners: [LISTENER] } }));
+  changeShop(config, (shop) => ({
+    ...shop,
+    fence: { listeners: [LISTENER.replace(ACCOUNT, shop.account?.id ?? ACCOUNT)] },
+  }));
 
 const fenceOf = (world: World): string | undefined => {
   const operation = requested(world);

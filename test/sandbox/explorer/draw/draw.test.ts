@@ -17,7 +17,7 @@ import {
 import { listAllowedPairs, listPairs } from '../../../../sandbox/explorer/draw/pairs.ts';
 import { isPartialOutage } from '../../../../sandbox/explorer/draw/partial-outage.ts';
 import { compactRun, parseRun, type Run } from '../../../../sandbox/explorer/run.ts';
-import { SETTINGS } from '../../../../sandbox/explorer/settings/settings.ts';
+import { buildSeedChanges, SETTINGS } from '../../../../sandbox/explorer/settings/settings.ts';
 import { shrinkRun } from '../../../../sandbox/explorer/shrink.ts';
 import { TROUBLES, WRITTEN_TROUBLES } from '../../../../sandbox/explorer/troubles.ts';
 
@@ -189,6 +189,17 @@ test('the explorer generates valid configurations', () => {
     });
     expect(requireValidConfig(parseConfig(text), seed).applications).toHaveProperty('shop');
   }
+});
+
+test('a drafted fence names a listener in the application’s account', () => {
+  const { shop } = configOf(example, { anotherAccount: true, replica: 'mariadb', draftedFence: true }).applications;
+  expect(shop?.fence?.listeners).toEqual([expect.stringContaining(`:${shop?.account?.id}:`)]);
+});
+
+test('a partner’s health check needs the writer only if its own key says so', () => {
+  const setup = { database: 'cluster', partner: 'second-database', needsWriter: 'yes' };
+  expect(configOf(example, setup).applications['blog']?.verify.needsWriter).toBeUndefined();
+  expect(buildSeedChanges(setup).healthNeedsWriter).toBeUndefined();
 });
 
 test('the explorer does not vary a user’s own configuration file', () => {
