@@ -53,11 +53,13 @@ function isHaltedInSource(move: Operation): boolean {
 
 export const isLeaving = (move: Operation): boolean => hasMoveBegun(move) && !isHaltedInSource(move);
 
+export const hasLeft = ({ isBehind, move }: Partner): boolean => (move ? isLeaving(move) : !isBehind);
+
 /** Returns a partner that stays while this move leaves, or the reverse. Two running moves are not separated. Pure. */
 export function diagnoseSeparation(own: Operation, partners: readonly Partner[]): Separation | undefined {
   const isAhead = isHaltedInSource(own);
-  const partner = partners.find(({ isBehind, move }) =>
-    isAhead ? (move ? isLeaving(move) : !isBehind) : isLeaving(own) && (move ? isHaltedInSource(move) : isBehind),
+  const partner = partners.find((one) =>
+    isAhead ? hasLeft(one) : isLeaving(own) && (one.move ? isHaltedInSource(one.move) : one.isBehind),
   );
   return (
     partner && { kind: 'partner-separated', partner: partner.name, isAhead, region: own.plan[isAhead ? 'to' : 'from'] }

@@ -17,12 +17,13 @@ import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import type { StepContext } from '../../runner/step.ts';
 import { isLaterWaveDown } from '../gate/other-users.ts';
+import { hasPartnerLeft } from '../partners.ts';
 
 export interface HomeChange {
   readonly why: string;
   readonly topology: Topology;
   readonly isRenewal?: true;
-  readonly isRecovery?: true;
+  readonly mayStayHome?: boolean;
 }
 
 /**
@@ -52,7 +53,7 @@ export async function findHomeChange(
   const observed = withFailedPages({ users, verdict: topology.home.verdict }, topology);
   const recovery = describeRecovery(plan.from, withLastWriteWarning(observed, operation), app);
   if (mayAskAboutRecovery && recovery !== undefined)
-    return { why: recovery, topology, isRenewal: true, isRecovery: true };
+    return { why: recovery, topology, isRenewal: true, mayStayHome: !(await hasPartnerLeft(context)) };
   return mayBeUnstoppable && isHomeUnstoppable(app, topology)
     ? { why: `Muster cannot stop ${plan.from} now, so more writes may be lost`, topology }
     : undefined;
