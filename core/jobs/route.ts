@@ -65,6 +65,14 @@ export function findJobRoute(
   return { ...way, visit, isOfDrill };
 }
 
+/** Returns whether the standby's queues should be empty, because no move or visit has left users' jobs in them. */
+export const isStandbyAtRest = (
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+  now_ms: number,
+  visit: StandbyVisit | undefined,
+): boolean => !newestFirst.some(isMoveUnderWay) && findJobRoute(newestFirst, app, now_ms, visit) === undefined;
+
 /**
  * Returns why DNS alone forwards nothing from a queue. No one has approved that, and if the queue had jobs before users
  * came, one failed health check would run them all.

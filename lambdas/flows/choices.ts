@@ -5,7 +5,7 @@ import { ok, type Result } from '../../core/base/result.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
 import { getMoveRules } from '../../core/data/kinds.ts';
 import type { PlanChoice } from '../../core/events/events.ts';
-import { withDeadLetterCounts } from '../../core/jobs/dead-letters.ts';
+import { addStandbyJobs, withDeadLetterCounts } from '../../core/jobs/plan-counts.ts';
 import type { WatchedTopology } from '../../core/plan/assessment/watch-findings.ts';
 import { withStoppedWorkers } from '../../core/plan/capacity/stopped-workers.ts';
 import { withLeftBehind } from '../../core/plan/left-behind.ts';
@@ -25,10 +25,11 @@ export function planChoices(
   kind: OperationKind,
   application: string,
   app: ApplicationConfig,
-  topology: WatchedTopology,
+  observed: WatchedTopology,
   terms: Terms,
   isLiveDrill = false,
 ): Result<PlanChoices, Refusal> {
+  const topology = { ...observed, earlier: addStandbyJobs(kind, app, observed) };
   const approvalTime_s = terms.rule.expires_minutes * 60;
   const planWithMethod = (choice: MethodChoice): Result<PlanChoice, Refusal> => {
     const planResult = getPlanner(kind).plan(

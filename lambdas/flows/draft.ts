@@ -120,7 +120,9 @@ async function planDraft(
   const terms = createTerms(deps.config, kind, application);
   const observation = observe(application, app, INTERACTIVE_LIMITS);
   let [topology, history, readiness, records, homeFindings, waveWarning] = await Promise.all([
-    KIND_TRAITS[kind].movesTo === null ? observation : withWaitingJobs(app, KIND_TRAITS[kind].sides.from, observation),
+    KIND_TRAITS[kind].movesTo === null
+      ? observation
+      : withWaitingJobs(deps.ledger, app, KIND_TRAITS[kind].sides.from, observation),
     readPlanningHistory(deps.ledger, application, app, kind),
     pendingReadiness,
     KIND_TRAITS[kind].hasVerdict

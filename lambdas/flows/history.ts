@@ -56,7 +56,7 @@ export async function readPlanningHistory(
     readBucketCopyFaults(ledger, application, app),
     // Unreadable load samples must not fail the plan. It then uses the data that it has, and says so.
     tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
-    withCurrentJobEvidence(app, kind, readEarlierEvidence(ledger, application)),
+    withCurrentJobEvidence(app, readEarlierEvidence(ledger, application)),
     servesBoth(app) ? readRotationHistory(ledger, application, app) : undefined,
     readRecordedDials(ledger, application, app, kind),
     tryCall(readWatchFindings(ledger, application, app)),

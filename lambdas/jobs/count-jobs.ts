@@ -1,50 +1,71 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { mayMove } from '../../core/base/mode.ts';
 import type { Side } from '../../core/base/side.ts';
+import { isStandbyAtRest } from '../../core/jobs/route.ts';
 import { isRescue } from '../../core/plan/one-writer.ts';
+import { toPlacement } from '../../core/plan/placement/to-placement.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
-import { createQueueClients, type QueueClient } from '../aws/queues.ts';
-import { getBestEffortOptions } from '../base/client-options.ts';
-import { startWaitBudget, type WaitBudget, withWaitBudget } from '../base/wait-budget.ts';
-import { INTERACTIVE_LIMITS } from '../plan/limits.ts';
+import { listIdleQueues } from '../../core/plan/standby-jobs.ts';
+import { tryCall } from '../base/errors.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
+import { observeQueues } from '../plan/observe-queues.ts';
+import { readStandbyVisit } from './standby-visit.ts';
 
 /**
- * Counts one side's jobs and dead letters, beside an observation, and adds the numbers to it. A number is absent if its
- * queue does not answer in time. A rescue does not wait for them.
+ * Counts the jobs and dead letters of the side that a move would leave, and the jobs in an idle standby, beside an
+ * observation. A number is absent if its queue does not answer in time. A rescue does not wait for them.
  */
 export async function withWaitingJobs(
+  ledger: Ledger,
   app: ApplicationConfig,
   side: Side | Promise<Side>,
   observation: Promise<Topology>,
 ): Promise<Topology> {
-  const { queues = [] } = app;
-  if (queues.length === 0 || !mayMove(app)) return observation;
+  if (!app.queues?.length || !mayMove(app)) return observation;
 
-  const budget = startWaitBudget(INTERACTIVE_LIMITS.home_ms);
-  const count = async (from: Side): Promise<Pick<Topology, 'waitingJobs' | 'deadLetters'>> => {
-    const openQueue = createQueueClients(app[from], getBestEffortOptions(app, INTERACTIVE_LIMITS.home_ms));
-    const counts = await Promise.all(queues.map((names) => countQueue(openQueue(names[from]), budget)));
-    const known = counts.filter((one) => one !== undefined);
-    const waitingJobs = { region: app[from], count: known.reduce((sum, { total }) => sum + total, 0) };
-    const deadLetters = Object.fromEntries(known.flatMap((one) => one.deadLetters));
-    return { deadLetters, ...(known.length === queues.length && { waitingJobs }) };
+  const count = async (from: Side) => {
+    const idleQueues = observeQueues(app, 'standby', from === 'home' ? listIdleQueues(app) : []);
+    return { counts: await countJobs(app, from), standby: await Promise.all(idleQueues) };
   };
   const pendingCounts = Promise.resolve(side).then(count, () => undefined);
 
   const topology = await observation;
   if (topology.home.verdict !== 'healthy' || isRescue(app, topology)) return topology;
-  return { ...topology, ...(await pendingCounts) };
+
+  const { counts, standby = [] } = (await pendingCounts) ?? {};
+  const empty = standby.flatMap(({ pair, state }) => (state?.total === 0 ? pair.home : []));
+  // A consumer that is on in both regions has jobs in flight, which a move does not repeat.
+  const filled = standby.flatMap(({ pair, state }) => (state?.visible ? pair.home : []));
+  const areIdle = filled.length > 0 && (await readIsAtRest(ledger, app, topology));
+  return { ...topology, ...counts, standbyQueues: { empty, filled: areIdle ? filled : [] } };
 }
 
-async function countQueue(
-  queue: QueueClient,
-  budget: WaitBudget,
-): Promise<{ readonly total: number; readonly deadLetters: readonly [string, number][] } | undefined> {
-  const state = await withWaitBudget(budget, queue.observe(), undefined);
-  if (!state?.ok) return undefined;
+async function countJobs(app: ApplicationConfig, side: Side): Promise<Pick<Topology, 'waitingJobs' | 'deadLetters'>> {
+  const deadLetters: Record<string, number> = {};
+  const totals = await Promise.all(
+    observeQueues(app, side, app.queues ?? []).map(async (pending) => {
+      const { state, countDeadLetters } = await pending;
+      if (state?.deadLetterArn === undefined) return state?.total;
 
-  const { deadLetterArn: arn, total } = state.value;
-  if (arn === undefined) return { total, deadLetters: [] };
-  const count = await withWaitBudget(budget, queue.countDeadLetters(arn), undefined);
-  return { total, deadLetters: count === undefined ? [] : [[arn, count]] };
+      const count = await countDeadLetters(state.deadLetterArn);
+      if (count !== undefined) deadLetters[state.deadLetterArn] = count;
+      return state.total;
+    }),
+  );
+
+  if (!totals.every((total) => total !== undefined)) return { deadLetters };
+  return { deadLetters, waitingJobs: { region: app[side], count: totals.reduce((sum, total) => sum + total, 0) } };
+}
+
+/** False if the standby's jobs may be those of users, or if the ledger does not say. */
+async function readIsAtRest(ledger: Ledger, app: ApplicationConfig, topology: Topology): Promise<boolean> {
+  const { dns } = toPlacement(topology, app);
+  if (dns.known && dns.value.includes(app.standby)) return false;
+
+  const [history, visit] = await Promise.all([
+    tryCall(loadOperationsBackTo(ledger, topology.application)),
+    readStandbyVisit(ledger, topology.application, app),
+  ]);
+  return history.ok && isStandbyAtRest(history.value.operations, app, Date.now(), visit);
 }

@@ -1,33 +1,28 @@
 import { GetEventSourceMappingCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
 import { findAcceptName } from '../../core/checks/finding-ids.ts';
 import { formatReplayWarning, isGlobalTableStream, listPossibleReplayers } from '../../core/data/streams.ts';
 import type { EarlierEvidence } from '../../core/plan/assessment/assessment.ts';
-import { describeStandbyJobs, listIdleQueues } from '../../core/plan/standby-jobs.ts';
 import { isListedSince } from '../../core/plan/unlisted-work.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { createClientConfig } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { INTERACTIVE_LIMITS } from '../plan/limits.ts';
-import { countStandbyJobs } from '../plan/standby-jobs.ts';
 
 /**
  * Brings readiness's findings about queues and streams up to date, because muster.yaml may have changed since its last
- * run. If AWS does not show a mapping or a queue in time, the finding decides.
+ * run. If AWS does not show a mapping in time, the finding decides.
  */
 export async function withCurrentJobEvidence(
   app: ApplicationConfig,
-  kind: OperationKind,
   pendingEvidence: Promise<EarlierEvidence>,
 ): Promise<EarlierEvidence> {
   const workers = listPossibleReplayers(app);
-  const [recorded, unsafeMove, mappings] = await Promise.all([
+  const [recorded, mappings] = await Promise.all([
     pendingEvidence,
-    pendingEvidence.then((evidence) => findUnsafeMove(app, kind, evidence)),
     Promise.all(workers.map(({ standby }) => tryCall(readEventSourceArn(app, standby.uuid)))),
   ]);
-  const { replayingWorkers = [], unlistedQueues = [], filledQueues: _, unsafeFindings: __, ...evidence } = recorded;
+  const { replayingWorkers = [], unlistedQueues = [], unsafeFindings = [], ...evidence } = recorded;
 
   const replayers = workers.flatMap(({ name }, index) => {
     const mapping = mappings[index];
@@ -35,41 +30,26 @@ export async function withCurrentJobEvidence(
     return doesReplay ? [name] : [];
   });
 
-  const isAccepted = app.readiness?.leaveOut.some(({ check }) => check === 'pending-jobs');
+  const { accept = [], leaveOut = [] } = app.readiness ?? {};
+  const isAccepted = leaveOut.some(({ check }) => check === 'pending-jobs');
   const queues = unlistedQueues.filter(
     (name) => !isAccepted && !app.queues?.some(({ home, standby }) => home === name || standby === name),
   );
-
-  return {
-    ...(unsafeMove && { unsafeMove }),
-    ...evidence,
-    ...(replayers.length > 0 && { replayWarning: formatReplayWarning(replayers) }),
-    ...(queues.length > 0 && { unlistedQueues: queues }),
-  };
-}
-
-async function findUnsafeMove(
-  app: ApplicationConfig,
-  kind: OperationKind,
-  { filledQueues = [], unsafeFindings = [] }: EarlierEvidence,
-): Promise<EarlierEvidence['unsafeMove']> {
-  const { accept = [], leaveOut = [] } = app.readiness ?? {};
-  const finding = unsafeFindings.find(
+  const unsafe = unsafeFindings.find(
     (one) =>
       !isListedSince(one, app) &&
       accept.every(({ name }) => name !== findAcceptName(one)) &&
       leaveOut.every(({ check }) => !one.checks.includes(check)),
   );
-  if (finding !== undefined)
-    return { what: finding.what, fix: `${finding.fix}. Muster sees a change in AWS at its next hourly check` };
 
-  // Before a failback, the standby's jobs are those of its users.
-  if (KIND_TRAITS[kind].movesTo !== 'standby') return undefined;
-
-  // People may have emptied the queue since.
-  const pairs = listIdleQueues(app).filter(({ home }) => filledQueues.includes(home));
-  const [jobs] = await countStandbyJobs(app, pairs);
-  return jobs && describeStandbyJobs(app.standby, jobs);
+  return {
+    ...(unsafe && {
+      unsafeMove: { what: unsafe.what, fix: `${unsafe.fix}. Muster sees a change in AWS at its next hourly check` },
+    }),
+    ...evidence,
+    ...(replayers.length > 0 && { replayWarning: formatReplayWarning(replayers) }),
+    ...(queues.length > 0 && { unlistedQueues: queues }),
+  };
 }
 
 async function readEventSourceArn(app: ApplicationConfig, UUID: string): Promise<string | undefined> {

@@ -5,7 +5,7 @@ import { isUnanswered } from '../../core/checks/finding-ids.ts';
 import { areRightsDue } from '../../core/checks/own-rights.ts';
 import type { NewEvent } from '../../core/events/events.ts';
 import { type Readiness, withoutSettledFindings } from '../../core/events/readiness.ts';
-import { findJobRoute } from '../../core/jobs/route.ts';
+import { isStandbyAtRest } from '../../core/jobs/route.ts';
 import { listWaveMates } from '../../core/operation/groups/partners.ts';
 import { findIntentHolder, isMoveUnderWay } from '../../core/operation/intent.ts';
 import { getRunningRegion } from '../../core/operation/location.ts';
@@ -101,7 +101,7 @@ export async function checkFleetReadiness(
       // verdict names that one cause, where the checks for an application at home would list each of them.
       const isIntendedInStandby = (chosenRegion ?? getRunningRegion(app, operations)) === app.standby;
 
-      const jobRoute = findJobRoute(operations, app, startedAt_ms, await readStandbyVisit(ledger, appName, app));
+      const visit = await readStandbyVisit(ledger, appName, app);
 
       const { applications: fleet, deployment } = config;
       const previousState = getLatestReadiness(history);
@@ -117,7 +117,7 @@ export async function checkFleetReadiness(
         isScaleInPending: intentHolder?.plan.from === app.standby && intentHolder.home.scaledIn === undefined,
         isMoveUnderWay: operations.some(isMoveUnderWay),
         mayLackProvisioned: mayRestoreBePending(operations, startedAt_ms),
-        isStandbyAtRest: !isIntendedInStandby && jobRoute === undefined && !operations.some(isMoveUnderWay),
+        isStandbyAtRest: !isIntendedInStandby && isStandbyAtRest(operations, app, startedAt_ms, visit),
         readMusterAccount: (await accountReaders.getReader({})).read,
         paging: { topicArn: getPagingTopicArn(config) },
         lastMove: findLastMove(intentHolder, isIntendedInStandby, startedAt_ms),

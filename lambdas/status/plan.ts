@@ -44,6 +44,7 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   const [lockHolder, firstTopology, history, firstFindings, readiness, waveWarning] = await Promise.all([
     findLockHolder(context, application),
     withWaitingJobs(
+      context.ledger,
       app,
       pendingHistory.then(({ intendedRegion }) => (intendedRegion === app.standby ? 'standby' : 'home')),
       observe(application, app, { ...STATUS_LIMITS, dnsRecordScope: 'every' }),
@@ -73,6 +74,7 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
       ...history,
       waveWarning,
       waitingJobs: firstTopology.waitingJobs,
+      standbyQueues: firstTopology.standbyQueues,
     });
   const firstPreview = createPreviewFrom({ ...firstTopology, homeFindings: firstFindings });
   const needsHomeRecheck =
@@ -106,7 +108,7 @@ export async function previewPromote(
     return err(refuseAlreadyRunning(context, lockHolder));
   const observe = withTestWrite(getPlanner('promote').observe, { ledger: context.ledger, name: application });
   let [topology, history] = await Promise.all([
-    observe(application, app),
+    withWaitingJobs(context.ledger, app, 'home', observe(application, app)),
     readPlanningHistory(context.ledger, application, app, 'promote'),
   ]);
   for await (const sample of resampleHome(application, app, topology, observe)) topology = sample;

@@ -3,12 +3,11 @@ import type { EventData } from '../../../core/events/events.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { planRollback } from '../../../core/operation/undo.ts';
 import { findWithheldRollback } from '../../../core/operation/withheld.ts';
-import { listIdleQueues } from '../../../core/plan/standby-jobs.ts';
 import { getApprovedApp } from '../../../core/plan/terms.ts';
 import type { StepInput, StepResult } from '../../../core/runner/protocol.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 import { readNewestOperationId } from '../../ledger/recent-operations.ts';
-import { countStandbyJobs } from '../../plan/standby-jobs.ts';
+import { countStandbyJobs } from '../../plan/observe-queues.ts';
 import type { StepDependencies } from '../../runner/dependencies.ts';
 import { tryPassNoReturn } from '../../runner/no-return.ts';
 import { DONE_RESULT, endOperation, requireOperation } from '../../runner/step-events.ts';
@@ -52,7 +51,7 @@ export async function cleanUp(
     );
   }
 
-  const leftJobs = app === undefined ? [] : await countStandbyJobs(app, listIdleQueues(app));
+  const leftJobs = app === undefined ? [] : await countStandbyJobs(app);
 
   const reloadedDrill = await requireOperation(deps, drill.id);
   const { abort } = reloadedDrill;

@@ -1,8 +1,6 @@
-import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { OperationKind } from '../../../core/base/kinds.ts';
 import { withCurrentJobEvidence } from '../../../lambdas/jobs/evidence.ts';
-import { INTERACTIVE_LIMITS } from '../../../lambdas/plan/limits.ts';
 import { getShop } from '../../core/fixture.ts';
 import { answerInTurn, clientError, fakeAws, timeoutError } from '../aws.ts';
 
@@ -25,7 +23,7 @@ test.each([
   ['Lambda is silent, and readiness saw only a former worker', timeoutError(), ['other'], false],
 ])('the fresher source decides on a replay: %s', async (_, answer, replayingWorkers, isWarned) => {
   fakeAws({ GetEventSourceMapping: answerInTurn(answer) });
-  expect(await withCurrentJobEvidence(CONSUMER, 'promote', Promise.resolve({ replayingWorkers }))).toEqual(
+  expect(await withCurrentJobEvidence(CONSUMER, Promise.resolve({ replayingWorkers }))).toEqual(
     isWarned ? { replayWarning: expect.stringContaining('after a move, mailer may') } : {},
   );
 });
@@ -37,7 +35,7 @@ test.each<[string, Partial<ApplicationConfig>]>([
   const GetEventSourceMapping = vi.fn(() => reading('carts'));
   fakeAws({ GetEventSourceMapping });
   const found = Promise.resolve({ replayingWorkers: ['mailer'] });
-  expect(await withCurrentJobEvidence({ ...CONSUMER, ...keys }, 'promote', found)).toEqual({});
+  expect(await withCurrentJobEvidence({ ...CONSUMER, ...keys }, found)).toEqual({});
   expect(GetEventSourceMapping).not.toHaveBeenCalled();
 });
 
@@ -47,55 +45,12 @@ test.each<[Partial<ApplicationConfig>, readonly string[] | undefined]>([
   [{ readiness: { leaveOut: [{ check: 'pending-jobs', why: 'they may expire' }] } }, undefined],
 ])('with %j, the plan names the queues %j', async (keys, expected) => {
   const found = Promise.resolve({ unlistedQueues: ['jobs', 'mails'] });
-  expect((await withCurrentJobEvidence({ ...getShop(), ...keys }, 'promote', found)).unlistedQueues).toEqual(expected);
+  expect((await withCurrentJobEvidence({ ...getShop(), ...keys }, found)).unlistedQueues).toEqual(expected);
 });
 
 const LISTED: ApplicationConfig = { ...getShop(), queues: [{ home: 'mail', standby: 'mail-b' }] };
 const accepting = (name: string) => ({ readiness: { leaveOut: [], accept: [{ name, why: 'they may run' }] } });
 const LEFT_OUT: Partial<ApplicationConfig> = { readiness: { leaveOut: [{ check: 'stream-workers', why: 'safe' }] } };
-const holding = (visible: number, inFlight = 0) => ({
-  Attributes: {
-    ApproximateNumberOfMessages: `${visible}`,
-    ApproximateNumberOfMessagesNotVisible: `${inFlight}`,
-    ApproximateNumberOfMessagesDelayed: '0',
-  },
-});
-
-test.each([
-  ['still has jobs', holding(4), true],
-  ['has jobs that someone is looking at', holding(0, 4), true],
-  ['cannot be read', timeoutError(), true],
-  ['has been emptied', holding(0), false],
-])('a plan counts the standby’s queue again, which %s', async (_, answer, isUnsafe) => {
-  fakeAws({ GetQueueUrl: { QueueUrl: 'url' }, GetQueueAttributes: answerInTurn(answer) });
-  const found = Promise.resolve({ filledQueues: ['mail'] });
-  expect(await withCurrentJobEvidence(LISTED, 'promote', found)).toEqual(
-    isUnsafe ? { unsafeMove: { what: expect.stringContaining('mail-b'), fix: expect.stringContaining('purge') } } : {},
-  );
-});
-
-test.each<[string, OperationKind, Partial<ApplicationConfig>]>([
-  ['a failback', 'failback', {}],
-  ['a drill', 'drill', {}],
-  ['a file that accepts them', 'promote', accepting('mail')],
-  ['a file that leaves the check out', 'promote', LEFT_OUT],
-  ['a mode without the right to count', 'promote', { mode: 'drill' }],
-])('the standby’s jobs cost no call and no refusal for %s', async (_, kind, keys) => {
-  const calls = fakeAws({ GetQueueUrl: { QueueUrl: 'url' }, GetQueueAttributes: holding(4) });
-  const found = Promise.resolve({ filledQueues: ['mail'] });
-  expect(await withCurrentJobEvidence({ ...LISTED, ...keys }, kind, found)).toEqual({});
-  expect(calls).toEqual([]);
-});
-
-test('a silent SQS delays a plan no longer than a lost home does', async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  fakeAws({ GetQueueUrl: { QueueUrl: 'url' }, GetQueueAttributes: () => new Promise(() => undefined) });
-
-  const pending = withCurrentJobEvidence(LISTED, 'promote', Promise.resolve({ filledQueues: ['mail'] }));
-  await vi.advanceTimersByTimeAsync(INTERACTIVE_LIMITS.home_ms + 500);
-  expect(await pending).toHaveProperty('unsafeMove');
-});
 
 test.each<[Partial<ApplicationConfig>, string | undefined]>([
   [{}, 'mail'],
@@ -109,10 +64,6 @@ test.each<[Partial<ApplicationConfig>, string | undefined]>([
     what,
     fix: 'correct it',
   }));
-  const evidence = await withCurrentJobEvidence(
-    { ...LISTED, ...keys },
-    'failback',
-    Promise.resolve({ unsafeFindings }),
-  );
+  const evidence = await withCurrentJobEvidence({ ...LISTED, ...keys }, Promise.resolve({ unsafeFindings }));
   expect(evidence).toEqual(expected ? { unsafeMove: { what: expected, fix: expect.stringContaining('hourly') } } : {});
 });

@@ -154,6 +154,8 @@ const INPUTS: Readonly<Record<string, Input>> = {
       expect(story.readSlack()).toContain(text);
       expect(await story.look('report')).toContain(text);
 
+      // Readiness has not seen the job yet.
+      for (const command of ['plan', 'promote']) expect(await story.look(`${command} shop`)).toContain(WAITING);
       await expectRefusal(story, 'is ready', WAITING);
       await story.world.updates.deploy();
     },
