@@ -2,6 +2,7 @@ import { GetEventSourceMappingCommand, LambdaClient } from '@aws-sdk/client-lamb
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { findAcceptName } from '../../core/checks/finding-ids.ts';
 import { formatReplayWarning, isGlobalTableStream, listPossibleReplayers } from '../../core/data/streams.ts';
+import { isUncrossedSince } from '../../core/jobs/crossed-queues.ts';
 import type { EarlierEvidence } from '../../core/plan/assessment/assessment.ts';
 import { isListedSince } from '../../core/plan/unlisted-work.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
@@ -38,6 +39,7 @@ export async function withCurrentJobEvidence(
   const unsafe = unsafeFindings.find(
     (one) =>
       !isListedSince(one, app) &&
+      !isUncrossedSince(one, app) &&
       accept.every(({ name }) => name !== findAcceptName(one)) &&
       leaveOut.every(({ check }) => !one.checks.includes(check)),
   );

@@ -2,7 +2,8 @@ import { describeQueueFailure, type JobObstacle } from '../../core/aws/queues.ts
 import type { Side } from '../../core/base/side.ts';
 import { toEvents } from '../../core/events/events.ts';
 import type { JobsNote } from '../../core/events/notes.ts';
-import type { Readiness } from '../../core/events/readiness.ts';
+import type { ReadinessSnapshot } from '../../core/events/readiness.ts';
+import { findCrossing } from '../../core/jobs/crossed-queues.ts';
 import { findEarlierDeadLetters, summarizeJobsNotes } from '../../core/jobs/move-jobs.ts';
 import { decideJobsNote, type JobsObserved } from '../../core/jobs/note.ts';
 import { findHoldAfterVisit, findJobRoute, type JobRoute } from '../../core/jobs/route.ts';
@@ -35,9 +36,7 @@ const unrecordedCounts = new Map<string, number>();
 interface DueApplication {
   readonly history: ApplicationHistory;
   readonly route: JobRoute;
-  /** These two are read only after DNS alone. */
-  readonly findings?: Readiness['findings'];
-  readonly visitJobs?: VisitJobs | undefined;
+  readonly visitJobs?: VisitJobs;
 }
 
 interface QueueRoute extends DueApplication {
@@ -46,6 +45,7 @@ interface QueueRoute extends DueApplication {
   readonly source: QueueClient;
   readonly target: QueueClient;
   readonly batchSize: number;
+  readonly readReadiness: () => Promise<readonly ReadinessSnapshot[]>;
   readonly checkGuard: () => ReturnType<Guard['check']>;
   readonly runStart_ms: number;
 }
@@ -78,12 +78,8 @@ async function findDueApplication(
     findJobRoute(operations, app, now_ms, await readStandbyVisit(ledger, name, app));
   if (route?.visit === undefined) return route && { history, route };
 
-  const records = await tryCall(
-    Promise.all([readReadinessHistory(ledger, name, 1), readVisitJobs(ledger, name, route.visit)]),
-  );
-  if (!records.ok) return undefined;
-  const [readiness, visitJobs] = records.value;
-  return { history, route, findings: getLatestReadiness(readiness).findings, visitJobs };
+  const visitJobs = await tryCall(readVisitJobs(ledger, name, route.visit));
+  return visitJobs.ok ? { history, route, visitJobs: visitJobs.value } : undefined;
 }
 
 function forwardEachQueue(due: DueApplication, deps: ReconcilerDependencies): readonly Promise<void>[] {
@@ -94,6 +90,8 @@ function forwardEachQueue(due: DueApplication, deps: ReconcilerDependencies): re
   const openTarget = createQueueClients(app[to], getClientOptions(app, RETRY));
   let verdict: ReturnType<Guard['check']> | undefined;
   const checkGuard = () => (verdict ??= createGuard(deps, history).check({ kind: 'forward-jobs', region: app[to] }));
+  let readiness: ReturnType<QueueRoute['readReadiness']> | undefined;
+  const readReadiness = () => (readiness ??= readReadinessHistory(deps.ledger, history.name, 1));
 
   return (app.queues ?? []).map(async (names) => {
     const key = `${move?.id ?? history.name} ${from} ${names[from]}`;
@@ -102,7 +100,17 @@ function forwardEachQueue(due: DueApplication, deps: ReconcilerDependencies): re
     const batchSize = notes?.last.state === 'blocked' && names[from].endsWith('.fifo') ? 1 : 10;
     const [source, target] = [openSource(names[from]), openTarget(names[to])];
 
-    const queueRoute = { ...due, key, names, source, target, batchSize, checkGuard, runStart_ms: deps.now_ms };
+    const queueRoute = {
+      ...due,
+      key,
+      names,
+      source,
+      target,
+      batchSize,
+      readReadiness,
+      checkGuard,
+      runStart_ms: deps.now_ms,
+    };
     const observed = await forwardQueue(queueRoute);
     if (observed === undefined) return;
 
@@ -153,13 +161,18 @@ async function forwardVisibleJobs(
   queueRoute: QueueRoute,
   before: QueueState,
 ): Promise<Pick<JobsObserved, 'waiting' | 'obstacle'> | undefined> {
-  const { history, route, findings = [], key, names, source, target } = queueRoute;
+  const { history, route, key, names, source, target } = queueRoute;
   const stopAt = (obstacle: JobObstacle | undefined) => ({ waiting: before.total, obstacle });
   if (before.visible === 0 && listHeldBatches(key).length === 0) return stopAt(undefined);
 
   // People know of the outage, and can do nothing for these jobs.
   if (route.visit?.isHomeLost) return stopAt(undefined);
-  const hold = route.visit && findHoldAfterVisit(history.app, names.home, findings);
+
+  const readiness = await tryCall(queueRoute.readReadiness());
+  if (!readiness.ok)
+    return stopAt({ cause: 'Muster cannot read its last readiness check', fix: 'Run muster doctor', mayPass: true });
+  const { findings } = getLatestReadiness(readiness.value);
+  const hold = findCrossing(names, findings) ?? (route.visit && findHoldAfterVisit(history.app, names.home, findings));
   if (hold !== undefined) return stopAt(hold);
 
   const targetState = await countInTime(queueRoute, target.observe);

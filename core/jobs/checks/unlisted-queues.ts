@@ -3,6 +3,7 @@ import { getOtherSide, SIDES } from '../../base/side.ts';
 import { type CheckContext, type CheckOutcome, skipIfUnread, warn } from '../../checks/check.ts';
 import { formatFindingId, formatUnlistedQueueId } from '../../checks/finding-ids.ts';
 import { keepsOwnJobs } from '../../plan/job-notices.ts';
+import { CROSSED_PREFIX, formatCrossedId } from '../crossed-queues.ts';
 import type { QueuePair } from './listed-queues.ts';
 import { type FoundPair, findQueuePairs, listFleetQueues } from './queue-pairs.ts';
 
@@ -16,9 +17,15 @@ export async function checkUnlistedQueues(context: CheckContext): Promise<readon
 
   const listed = listFleetQueues(context);
   const pending = findQueuePairs(context, (pair) => !isListed(pair, listed)).then((pairs) =>
-    pairs.filter(({ isFedAlike }) => !isFedAlike).flatMap((pair, index) => warnOfPair(context, pair, index, listed)),
+    pairs
+      .filter(({ isFedAlike }) => !isFedAlike)
+      .flatMap((pair, index) => warnOfEntry(pair, pairs, listed) ?? warnOfPair(context, pair, index)),
   );
-  const outcomes = await skipIfUnread(pending, 'queues that muster.yaml lacks', [UNLISTED_PREFIX, WRONG_TWIN_PREFIX]);
+  const outcomes = await skipIfUnread(pending, 'queues that muster.yaml lacks', [
+    UNLISTED_PREFIX,
+    WRONG_TWIN_PREFIX,
+    CROSSED_PREFIX,
+  ]);
 
   // The pasted line ends the warning also while the old region is lost.
   const endedIdPrefixes = listed.flatMap((pair) => SIDES.map((side) => formatUnlistedQueueId(pair[side], '')));
@@ -28,22 +35,28 @@ export async function checkUnlistedQueues(context: CheckContext): Promise<readon
 const isListed = (pair: FoundPair, listed: readonly QueuePair[]): boolean =>
   listed.some((entry) => SIDES.every((side) => side === pair.guessedSide || entry[side] === pair[side]));
 
-/** `position` is the number of lines that people paste before this one. */
-function warnOfPair(
-  context: CheckContext,
+/** Returns the warning if an entry of `queues` has only one of a pair's names. */
+function warnOfEntry(
   pair: FoundPair,
-  position: number,
+  found: readonly FoundPair[],
   listed: readonly QueuePair[],
-): readonly CheckOutcome[] {
-  const { app, lastMove } = context;
+): CheckOutcome | undefined {
   // Two crossed entries each have a name of both pairs, and each needs its own correction.
   const knownSides = SIDES.filter((side) => side !== pair.guessedSide);
   const [entry] = knownSides.flatMap((side) => listed.filter((one) => one[side] === pair[side]));
-  if (entry !== undefined) {
-    const what = `muster.yaml pairs the queue ${entry.home} with ${entry.standby}, but the application uses ${pair.home} and ${pair.standby}, so forwarded jobs may never run`;
-    return [warn(`${WRONG_TWIN_PREFIX}${pair.home}`, what, `correct that entry of queues: ${formatLine(pair)}`)];
-  }
+  if (entry === undefined) return undefined;
 
+  const isCrossed = entry.home === pair.home && found.some((one) => one.standby === entry.standby && !one.guessedSide);
+  const [id, effect] = isCrossed
+    ? [formatCrossedId(entry), 'its jobs would reach the wrong consumer, and Muster forwards none']
+    : [`${WRONG_TWIN_PREFIX}${pair.home}`, 'forwarded jobs may never run'];
+  const what = `muster.yaml pairs the queue ${entry.home} with ${entry.standby}, but the application uses ${pair.home} and ${pair.standby}, so ${effect}`;
+  return warn(id, what, `correct that entry of queues: ${formatLine(pair)}`);
+}
+
+/** `position` is the number of lines that people paste before this one. */
+function warnOfPair(context: CheckContext, pair: FoundPair, position: number): readonly CheckOutcome[] {
+  const { app, lastMove } = context;
   const move = lastMove && keepsOwnJobs(app, lastMove.from) ? undefined : lastMove;
   const what =
     move === undefined

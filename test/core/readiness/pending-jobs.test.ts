@@ -4,6 +4,7 @@ import { MAX_QUEUES } from '../../../core/base/config/workers.ts';
 import { type CheckContext, listNotChecked } from '../../../core/checks/check.ts';
 import { listUnlistedQueues } from '../../../core/checks/finding-ids.ts';
 import { EMPTY_READINESS, type Readiness } from '../../../core/events/readiness.ts';
+import { formatCrossedId } from '../../../core/jobs/crossed-queues.ts';
 import { findReadinessChanges, markChangesNotified } from '../../../core/readiness/changes.ts';
 import { applyCheckResults } from '../../../core/readiness/ready.ts';
 import { parseConfigOrThrow } from '../../sim/small-file.ts';
@@ -236,7 +237,13 @@ describe('a variable that lists several queues', () => {
       'a file that crosses two pairs gets a correction for each',
       listing(BOTH, 'mail-usw2,orders-usw2'),
       ['mail-use1>orders-usw2', 'orders-use1>mail-usw2'],
-      ['wrong-twin mail-use1>mail-usw2', 'wrong-twin orders-use1>orders-usw2'],
+      ['unsafe-move mail-use1>mail-usw2', 'unsafe-move orders-use1>orders-usw2'],
+    ],
+    [
+      'an entry whose other queue is unknown stops no job',
+      listing('mail-use1', 'mail-usw2'),
+      ['mail-use1>other'],
+      ['wrong-twin mail-use1>mail-usw2'],
     ],
     ['the order does not contradict the file', listing('a,b', 'x,y'), ['a>y', 'b>x'], []],
     ['the order pairs those that the file has left', listing('a,b', 'x,y'), ['a>y'], ['unlisted-queue b>x']],
@@ -258,8 +265,16 @@ describe('a variable that lists several queues', () => {
   test('each crossed entry is named in its own finding', async () => {
     const context = withPairs('mail-use1>orders-usw2', 'orders-use1>mail-usw2');
     expect(await listFindings(context, listing(BOTH, 'mail-usw2,orders-usw2'))).toMatchObject([
-      { what: expect.stringContaining('pairs the queue mail-use1 with orders-usw2') },
-      { what: expect.stringContaining('pairs the queue orders-use1 with mail-usw2') },
+      {
+        verdict: 'warn',
+        id: formatCrossedId({ home: 'mail-use1', standby: 'orders-usw2' }),
+        what: expect.stringContaining('pairs the queue mail-use1 with orders-usw2'),
+      },
+      {
+        verdict: 'warn',
+        id: formatCrossedId({ home: 'orders-use1', standby: 'mail-usw2' }),
+        what: expect.stringContaining('pairs the queue orders-use1 with mail-usw2'),
+      },
     ]);
   });
 

@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { formatCrossedId } from '../../../core/jobs/crossed-queues.ts';
 import { withCurrentJobEvidence } from '../../../lambdas/jobs/evidence.ts';
 import { getShop } from '../../core/fixture.ts';
 import { answerInTurn, clientError, fakeAws, timeoutError } from '../aws.ts';
@@ -66,4 +67,15 @@ test.each<[Partial<ApplicationConfig>, string | undefined]>([
   }));
   const evidence = await withCurrentJobEvidence({ ...LISTED, ...keys }, Promise.resolve({ unsafeFindings }));
   expect(evidence).toEqual(expected ? { unsafeMove: { what: expected, fix: expect.stringContaining('hourly') } } : {});
+});
+
+test.each<[string, Partial<ApplicationConfig>, boolean]>([
+  ['is still in the file', {}, true],
+  ['has its waiting jobs accepted', accepting('mail'), true],
+  ['has been corrected', { queues: [{ home: 'mail', standby: 'mail-b2' }] }, false],
+])('the plan’s verdict on a crossed entry that %s', async (_, keys, isUnsafe) => {
+  const id = formatCrossedId({ home: 'mail', standby: 'mail-b' });
+  const unsafeFindings = [{ id, checks: ['pending-jobs'], what: 'it is crossed', fix: 'correct it' }];
+  const evidence = await withCurrentJobEvidence({ ...LISTED, ...keys }, Promise.resolve({ unsafeFindings }));
+  expect('unsafeMove' in evidence).toBe(isUnsafe);
 });

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
+import { formatCrossedId } from '../../../core/jobs/crossed-queues.ts';
 import { forwardMessages } from '../../../lambdas/jobs/forward-messages.ts';
 import type { Queue } from '../../../simulator/aws/services/sqs/queue.ts';
 import { seeded } from '../../../simulator/random.ts';
@@ -212,6 +214,33 @@ test('nothing is received if a topic feeds both queues', async () => {
   expect(listNews()).toEqual([
     expect.stringContaining('the topic arn:aws:sns:us-east-1:111122223333:jobs may feed both'),
   ]);
+});
+
+test.each([
+  ['its entry', '', 0, 'which takes other jobs'],
+  ['an entry that has been corrected since', '-old', 3, '3 jobs have followed'],
+])('no job reaches the wrong consumer if readiness has found %s crossed', async (_, suffix, count, news) => {
+  const { home, standby, world, run, listNews } = await setUp();
+  addJobs(home, 3);
+  const id = formatCrossedId({ home: home.name, standby: `${standby.name}${suffix}` });
+  const finding = { verdict: 'warn', id, checks: ['pending-jobs'], what: '', fix: '', since: '' } as const;
+  const data = { state: { ...EMPTY_READINESS, findings: [finding] } };
+  world.ledger.put(world.ledger.ready('shop'), { type: 'readiness-changed', by: 'muster', data });
+
+  await run(2);
+  expect([standby.list().length, listNews()]).toEqual([count, [expect.stringContaining(news)]]);
+});
+
+test('jobs wait while readiness’s findings cannot be read, and people hear of it', async () => {
+  const { home, standby, world, run, listNews } = await setUp();
+  addJobs(home, 3);
+  const { readNewest, ready } = world.ledger;
+  vi.spyOn(world.ledger, 'readNewest').mockImplementation((stream, count) =>
+    stream === ready('shop') ? Promise.reject(timeoutError()) : readNewest(stream, count),
+  );
+
+  await run(7);
+  expect([listBodies(standby), listNews()]).toEqual([[], [expect.stringContaining('cannot read its last readiness')]]);
 });
 
 test('people hear of a silent target only after five minutes, and never of a region that is lost anyway', async () => {
