@@ -3,6 +3,7 @@ import { getMode, mayMove } from '../base/mode.ts';
 import type { RecordedPlacement } from '../evidence/placement-history.ts';
 import { keepsOwnJobs } from '../plan/job-notices.ts';
 import { formatList } from '../wording/block-kit.ts';
+import type { DatedJobsNote } from './move-jobs.ts';
 import { mayStillBeQueued } from './route.ts';
 import { findStandbyVisit, type StandbyVisit, type VisitJobs } from './standby-visit.ts';
 import { formatJobs } from './wording.ts';
@@ -56,12 +57,19 @@ export function formatUnforwardedJobs(app: ApplicationConfig): string {
   return `Users’ jobs may wait in ${formatList(names, 5)} in ${app.standby}, and Muster forwards none with \`mode: ${getMode(app)}\`. Send them to ${app.home} yourself, because by default SQS deletes a job after 4 days.`;
 }
 
+/** Returns the newest note on each queue that muster.yaml still has. */
+export const listVisitNotes = (
+  { queues = [] }: ApplicationConfig,
+  jobs: VisitJobs | undefined,
+): readonly DatedJobsNote[] =>
+  Object.values(jobs?.queues ?? {}).flatMap(({ last }) => (queues.some(({ home }) => home === last.queue) ? last : []));
+
 /** Returns the status's sentences on a visit's jobs, or undefined if the reconciler has seen none. */
-export function formatVisitJobs({ home, standby }: ApplicationConfig, jobs: VisitJobs | undefined): string | undefined {
-  const notes = Object.values(jobs?.queues ?? {}).map(({ last }) => last);
+export function formatVisitJobs(app: ApplicationConfig, jobs: VisitJobs | undefined): string | undefined {
+  const notes = listVisitNotes(app, jobs);
   if (notes.length === 0) return undefined;
 
   const queues = notes.map((note) => ({ queue: note.queue, isListed: true, note }));
   const blocks = notes.flatMap(({ state, words }) => (state === 'blocked' ? words : []));
-  return [formatJobs({ from: standby, to: home, queues }), ...blocks.slice(0, 2)].join(' ');
+  return [formatJobs({ from: app.standby, to: app.home, queues }), ...blocks.slice(0, 2)].join(' ');
 }

@@ -11,7 +11,7 @@ import { isRebuildOnly } from '../data/rebuild.ts';
 import { checkWriterRuns } from '../data/writer-status.ts';
 import type { PersonLock } from '../events/events.ts';
 import type { Mute } from '../evidence/mute.ts';
-import { judgeReadiness, type VerdictRecords } from '../evidence/verdict/verdict.ts';
+import { judgeReadiness } from '../evidence/verdict/verdict.ts';
 import { withMoveWarning } from '../evidence/watch-findings.ts';
 import { listAllDrillLeftovers } from '../flows/drill-checks.ts';
 import {
@@ -68,6 +68,7 @@ import {
   buildDrillsStatus,
   buildReadinessStatus,
   buildWatchStatus,
+  type ListRecords,
   type StatusLedgerRecords,
 } from './ledger-records.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
@@ -105,7 +106,7 @@ export interface ApplicationStatusInput {
   readonly details?: DetailedObservation | undefined;
   readonly records?: StatusLedgerRecords | undefined;
   /** The records that the verdict needs. The status list reads only this subset. Undefined without a ledger. */
-  readonly verdictRecords: Observed<VerdictRecords> | undefined;
+  readonly verdictRecords: Observed<ListRecords> | undefined;
   /** Why the ledger could not be read. Then `recentOperations` and `locks` are empty. */
   readonly ledgerError?: string | undefined;
   readonly now: string;

@@ -15,6 +15,7 @@ import {
 } from './board/facts.ts';
 import type { ApplicationStatus } from './data.ts';
 import { formatMissingRecords, formatRouting, formatStayAdvice, isOnlyOldDatabaseDown } from './headline.ts';
+import { formatBlockedJobs } from './jobs.ts';
 import {
   getNamedObstacle,
   getOfferedMove,
@@ -35,7 +36,8 @@ export interface ObservedApplication {
 /** Returns what the board shows of a status. Pure. */
 export function toStatusBoardFacts({ app, observation, status }: ObservedApplication): BoardFacts {
   const { operation, promote, traffic, users, verdict } = status;
-  const [newest] = observation.recentOperations;
+  const { now, recentOperations, verdictRecords } = observation;
+  const [newest] = recentOperations;
   const isAway = isAwayFromHome(status);
   const next = getOfferedMove(status);
   const obstacle = isAway ? getNamedObstacle(status) : undefined;
@@ -79,6 +81,7 @@ export function toStatusBoardFacts({ app, observation, status }: ObservedApplica
       traffic.unresolved && `DNS has no address for ${formatList(traffic.unresolved, 3)}.`,
       ...(operation === null ? listFaultsAtRest(status) : []),
       formatMissingRecords(status),
+      verdictRecords?.known && formatBlockedJobs(recentOperations, app, verdictRecords.value, now),
     ],
     followUps: status.followUps,
     drill: undefined,

@@ -2,17 +2,24 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { findMoveJobs } from '../jobs/move-jobs.ts';
 import { findJobRoute } from '../jobs/route.ts';
-import { findJobsVisit, formatUnforwardedJobs, formatVisitJobs, haveUsersLeft } from '../jobs/visit-news.ts';
+import { findStandbyVisit } from '../jobs/standby-visit.ts';
+import {
+  findJobsVisit,
+  formatUnforwardedJobs,
+  formatVisitJobs,
+  haveUsersLeft,
+  listVisitNotes,
+} from '../jobs/visit-news.ts';
 import { formatJobs } from '../jobs/wording.ts';
 import type { Operation } from '../operation/operation.ts';
 import type { ApplicationStatus } from './data.ts';
-import type { StatusLedgerRecords } from './ledger-records.ts';
+import type { ListRecords } from './ledger-records.ts';
 
 /** Returns the status's line about jobs, unless Muster looks for none. Pure. */
 export function toJobsField(
   newestFirst: readonly Operation[],
   app: ApplicationConfig,
-  records: StatusLedgerRecords | undefined,
+  records: ListRecords | undefined,
   now: string,
 ): Pick<ApplicationStatus, 'jobs'> {
   const jobs = formatJobsStatus(newestFirst, app, records ?? {}, Date.parse(now));
@@ -22,7 +29,7 @@ export function toJobsField(
 function formatJobsStatus(
   newestFirst: readonly Operation[],
   app: ApplicationConfig,
-  { watched, visitJobs, readinessCheckedAt = '' }: Partial<StatusLedgerRecords>,
+  { watched, visitJobs, readinessCheckedAt = '' }: Partial<ListRecords>,
   now_ms: number,
 ): string | undefined {
   const visit = findJobsVisit(watched, app, now_ms);
@@ -37,4 +44,16 @@ function formatJobsStatus(
   if (route.move === undefined) return formatVisitJobs(app, visitJobs);
   const jobs = findMoveJobs(route.move, app);
   return jobs && formatJobs(jobs);
+}
+
+/** Returns the board's sentence about jobs that are blocked after DNS alone. A move has a task for its own. Pure. */
+export function formatBlockedJobs(
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+  { watched, visitJobs }: ListRecords,
+  now: string,
+): string | undefined {
+  if (!listVisitNotes(app, visitJobs).some(({ state }) => state === 'blocked')) return undefined;
+  const route = findJobRoute(newestFirst, app, Date.parse(now), findStandbyVisit(watched, app));
+  return route?.visit && `Jobs in ${app.standby} cannot follow home. The details say why.`;
 }

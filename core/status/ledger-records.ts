@@ -13,12 +13,16 @@ import { getRehearsalInterval } from '../reminders/round.ts';
 import { filterOpenFindings, foldFindings } from '../report/findings/fold.ts';
 import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 
+/** The records that a list of applications reads too. */
+export interface ListRecords extends VerdictRecords {
+  readonly visitJobs?: VisitJobs;
+}
+
 /**
  * The ledger records of an application's readiness, drills and watch. They are read in full only for the status of a
  * single application.
  */
-export interface StatusLedgerRecords extends VerdictRecords {
-  readonly visitJobs?: VisitJobs;
+export interface StatusLedgerRecords extends ListRecords {
   readonly drillEvents: readonly LedgerEvent[];
   /** The operations that may contain the last drill that passed, newest first. */
   readonly operations: readonly Operation[];

@@ -32,7 +32,7 @@ import { readLastCommandTime } from '../slack/last-command.ts';
 import { createListObserver } from './list-observer.ts';
 import { readMovedPartners } from './moved-partners.ts';
 import { observeStatusDetails } from './observe-details.ts';
-import { loadStatusRecords } from './status-records.ts';
+import { loadStatusRecords, withVisitJobs } from './status-records.ts';
 
 /**
  * Yields the status of one application or a list of several, plus the self-test's. The first result comes within 3 s.
@@ -51,7 +51,8 @@ export const queryStatus: Query<'status', StatusData> = async function* (
   const observe = isSingleApp ? observeTopology : createListObserver();
 
   const pendingSelfTests = loadRecentOperations(context.ledger, SELF_TEST);
-  const readVerdictRecords = withSigningTest(context.ledger, createVerdictReader(context.ledger, pendingSelfTests));
+  const readRecords = withVisitJobs(context.ledger, createVerdictReader(context.ledger, pendingSelfTests));
+  const readVerdictRecords = withSigningTest(context.ledger, readRecords);
   const [selfTestsResult, lastCommandResult, ...statuses] = await Promise.all([
     tryReadInTime(limits, pendingSelfTests),
     tryReadInTime(limits, readLastCommandTime(context.ledger)),

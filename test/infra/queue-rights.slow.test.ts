@@ -15,6 +15,8 @@ test('the roles allow Muster to forward jobs after DNS alone, to tell of them, a
       story.setHomeServes(true);
       await story.wait(5);
       expect(await story.look('status shop')).toContain('3 have followed');
+      // The metric of readiness reads the same overviews as the Home tab, but with fewer rights.
+      await world.lambda.invoke(world.deployment.region, 'muster-reminders', {});
       await story.run('promote shop');
       await story.wait(1);
 

@@ -98,5 +98,6 @@ function listFaultsAtRest(
     rotation === 'home-fails' && !isOutage && `${app.home} fails.`,
     place === 'home' && (rotation === 'out' || rotation === 'out-and-well') && `${app.standby} is OUT of rotation.`,
     formatBackByHand(next, place === 'back-by-hand'),
+    overview.blockedJobs,
   ];
 }

@@ -35,6 +35,7 @@ import { toPlacementFacts } from '../../watch/move-facts.ts';
 import { findRecordObstacles, type RecordObstacles } from '../../watch/record-obstacles.ts';
 import type { DrillsStatus, ReadinessStatus } from '../data.ts';
 import { withEmptyServices } from '../empty-services.ts';
+import { formatBlockedJobs } from '../jobs.ts';
 import { buildDrillsStatus, buildReadinessStatus, type StatusLedgerRecords } from '../ledger-records.ts';
 import { findHomeDatabaseDown } from '../obstacles.ts';
 import { findRegionFailingUsers } from '../rotation.ts';
@@ -69,6 +70,7 @@ export interface ApplicationOverview extends RecordObstacles {
   readonly idleStandby: string | undefined;
   /** Says what people must repair, although no user is seen to fail. */
   readonly repairs?: string | undefined;
+  readonly blockedJobs?: string | undefined;
   readonly home: 'answers' | 'lost' | 'unknown';
   /** True if the application does not answer at home, even if AWS's APIs there do. */
   readonly isHomeSilent: boolean;
@@ -181,6 +183,7 @@ export function buildOverview(
       ),
     idleStandby: current && !isAway ? describeIdleStandby(current.placement, app) : undefined,
     repairs: current && describeRepairs(current.placement, app),
+    blockedJobs: formatBlockedJobs(operations, app, records, now),
     outageSince: current?.outage?.since ?? null,
     home: getHomeState(current, app.home),
     isHomeSilent: homeDoor?.known === true && homeDoor.value.result === 'silent',

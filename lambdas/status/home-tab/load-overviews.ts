@@ -6,7 +6,7 @@ import {
   type UnreadOverview,
 } from '../../../core/status/home-tab/overview.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
-import { createVerdictReader, withSigningTest } from '../../evidence/verdict-records.ts';
+import { createVerdictReader, type ReadVerdictRecords, withSigningTest } from '../../evidence/verdict-records.ts';
 import type { QueryContext } from '../../slack/commands/query.ts';
 import { readMovedPartners } from '../moved-partners.ts';
 import { loadStatusOperations, STATUS_OPERATION_COUNT } from '../status.ts';
@@ -20,10 +20,11 @@ const FLEET = { size: 10, operationCount: 5 };
 export async function loadOverviews(
   context: QueryContext,
   names: readonly string[],
+  readRecords: ReadVerdictRecords = createVerdictReader(context.ledger),
 ): Promise<readonly (ApplicationOverview | UnreadOverview)[]> {
   const { config } = context;
   const operationCount = names.length > FLEET.size ? FLEET.operationCount : STATUS_OPERATION_COUNT;
-  const readVerdictRecords = withSigningTest(context.ledger, createVerdictReader(context.ledger));
+  const readVerdictRecords = withSigningTest(context.ledger, readRecords);
   const loaded = await Promise.all(
     names.map(async (application) => {
       const app = config.applications[application];

@@ -1,7 +1,9 @@
 import { findIdentity } from '../../../core/base/people.ts';
 import { renderHomeView, UNLISTED_HOME_VIEW } from '../../../core/status/home-tab/home-view.ts';
 import { logError } from '../../base/log.ts';
+import { createVerdictReader } from '../../evidence/verdict-records.ts';
 import { checkListedReader, type RequestContext } from '../../slack/context.ts';
+import { withVisitJobs } from '../status-records.ts';
 import { loadOverviews } from './load-overviews.ts';
 
 /**
@@ -9,9 +11,10 @@ import { loadOverviews } from './load-overviews.ts';
  * their last view.
  */
 export async function publishHomeTab(context: RequestContext, user: string): Promise<void> {
-  const { config, slack } = context;
+  const { config, ledger, slack } = context;
   const reader = (await checkListedReader(context, user)) === undefined ? findIdentity(config, user) : undefined;
-  const overviews = reader && (await loadOverviews(context, Object.keys(config.applications)));
+  const readRecords = withVisitJobs(ledger, createVerdictReader(ledger));
+  const overviews = reader && (await loadOverviews(context, Object.keys(config.applications), readRecords));
   const view =
     reader && overviews ? renderHomeView(overviews, reader, config, new Date().toISOString()) : UNLISTED_HOME_VIEW;
   const result = await slack.publishView(user, view);

@@ -23,6 +23,8 @@ async function visitStandby(story: Story, jobCount: number): Promise<void> {
 
 const countPosts = (story: Story): number => story.readSlack().split('DNS has led users of shop').length - 1;
 
+const readHomeTab = async ({ world }: Story): Promise<string> => (await world.person('U0ANA').openHome()).text;
+
 test('after DNS alone, the channel and the status tell of a blocked queue, and of the jobs that followed', async () => {
   const brokenRules = await tellStory(buildShape(SHAPE), async (story) => {
     const home = seedJobs(story, 'home');
@@ -30,12 +32,14 @@ test('after DNS alone, the channel and the status tell of a blocked queue, and o
     await visitStandby(story, 60);
     expect(story.readSlack()).toMatch(/@U0ANA.*DNS has led users of shop to us-west-2.* 60 jobs could not follow/);
     expect(await story.look('status shop')).toMatch(/60 jobs could not follow.*Enable the queue’s KMS key/);
+    expect(await readHomeTab(story)).toContain('Jobs in us-west-2 cannot follow home');
 
     home.faults.key = undefined;
     await story.wait(3);
     expect(home.list()).toHaveLength(60);
     expect(story.readSlack()).toContain('60 jobs have followed from the queue shop-jobs-b in us-west-2 to us-east-2');
     expect(await story.look('status shop')).toContain('60 have followed to us-east-2, and none waited in us-west-2');
+    expect(await readHomeTab(story)).not.toContain('cannot follow');
     expect(countPosts(story)).toBe(2);
   });
   expect(brokenRules).toEqual([]);
