@@ -68,7 +68,7 @@ export async function restoreProvisionedConcurrency(
       // An unfinished function goes last, so that it cannot hold up the others.
       names.delete(name);
       if (!result.ok || !result.value) names.add(name);
-      if (!result.ok) failedQuotaKeys.add(quotaKey);
+      if (!result.ok && result.failure.kind !== 'refused') failedQuotaKeys.add(quotaKey);
       await sleep(PAUSE_MS);
     }
   }

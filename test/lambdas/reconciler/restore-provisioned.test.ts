@@ -4,7 +4,7 @@ import type { Operation } from '../../../core/operation/operation.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../../../lambdas/ledger/recent-operations.ts';
 import { restoreProvisionedConcurrency } from '../../../lambdas/reconciler/restore-provisioned.ts';
 import { approvedOperation, getShop, HOME, STANDBY, START_TIME } from '../../core/fixture.ts';
-import { type FakeAwsAnswer, fakeAws, timeoutError } from '../aws.ts';
+import { clientError, type FakeAwsAnswer, fakeAws, timeoutError } from '../aws.ts';
 
 afterEach(() => {
   vi.useRealTimers();
@@ -57,6 +57,14 @@ test('a region that does not answer costs one call a run, for a day', async () =
   expect((await run(10)).arns).toEqual([expect.stringMatching(/:lost-0$/)]);
   expect((await run(11)).arns).toEqual([expect.stringMatching(/:lost-1$/)]);
   expect((await run(24 * 60 + 1)).arns).toEqual([]);
+});
+
+test('a function whose tags are denied holds up no other application', async () => {
+  const deny = ({ Resource }: { readonly Resource: string }) =>
+    Resource.endsWith(':denied-0') ? clientError('AccessDeniedException') : {};
+  const run = setUp([buildHistory('denied'), buildHistory('sound')], deny);
+  expect((await run(15)).arns).toHaveLength(60);
+  expect((await run(16)).arns).toEqual([expect.stringMatching(/:denied-0$/)]);
 });
 
 test('a function’s ARN has the account of its application', async () => {
