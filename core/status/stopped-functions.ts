@@ -41,8 +41,8 @@ function isRecordedAsStopped(name: string, region: string, app: ApplicationConfi
   const { move, readiness, readinessCheckedAt } = records;
   const startedAt = move?.notes.findLast(({ note }) => note.kind === 'capacity-reached' && note.service === name)?.at;
   const isNewer = (at = ''): boolean => at > (readinessCheckedAt ?? '');
-  if (move !== undefined && (move.ended === undefined || isNewer(move.ended.at) || isNewer(startedAt)))
-    return move.plan.to === region && listStoppedServices(move).includes(name);
+  if (move?.plan.to === region && (move.ended === undefined || isNewer(move.ended.at) || isNewer(startedAt)))
+    return listStoppedServices(move).includes(name);
 
   const stoppedId = formatStoppedId(name, getSide(app, region));
   return readiness?.findings.some(({ id, verdict }) => verdict === 'fail' && id === stoppedId) === true;

@@ -5,7 +5,7 @@ import type { Note } from '../../../core/events/notes.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import type { Placement } from '../../../core/plan/placement/placement.ts';
 import { type FunctionRecords, withStoppedFunctions } from '../../../core/status/stopped-functions.ts';
-import { approvedOperation, getShop, STANDBY, timeAt } from '../fixture.ts';
+import { approvedOperation, getShop, HOME, STANDBY, timeAt } from '../fixture.ts';
 
 const place = { functions: ['list', 'pay'] };
 const counts = { min: 2, desired: 2, max: 2 };
@@ -44,6 +44,12 @@ test.each<[string, boolean | undefined, FunctionRecords, 'all' | 'some']>([
     undefined,
     { move: undefined, ...checkAt(70, 'stopped api home') },
     'all',
+  ],
+  [
+    'a move away from that region is only requested',
+    undefined,
+    { move: { ...approvedOperation(), plan: { ...approvedOperation().plan, to: HOME } }, ...checkAt(70, FINDING) },
+    'some',
   ],
   ['a move has followed that finding', undefined, { move: buildMove(), ...checkAt(10, FINDING) }, 'all'],
   [
