@@ -1,4 +1,4 @@
-import { findFullCount } from '../aws/capacity.ts';
+import { countRead } from '../aws/capacity.ts';
 import type { ScheduledActionObserved, ServiceObserved } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
@@ -44,12 +44,8 @@ export function listServiceStatuses(
       const why = entry?.why ?? 'not checked';
       return { ...subject, running: null, desired: null, healthy: null, suspended: [], why };
     }
-    const { running, desired, healthy = null, suspended = [], unreadCount = 0 } = entry.value;
-    // Unread functions are presumed to run, unless none of the others does.
-    const counts = {
-      running: Math.max(0, running - unreadCount),
-      desired: (findFullCount(entry.value) ?? desired) - unreadCount,
-    };
+    const { desired, healthy = null, suspended = [], unreadCount = 0 } = entry.value;
+    const counts = countRead(entry.value, desired);
     return { ...subject, ...counts, ...(unreadCount > 0 && { unreadCount }), healthy, suspended, why: null };
   });
 }

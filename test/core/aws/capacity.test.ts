@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
+  formatRunningCount,
   getMinHealthyCount,
   isServiceUp,
   planCapacityRaise,
@@ -15,6 +16,13 @@ import { observedService } from '../fixture.ts';
 const active = { min: 4, desired: 6, max: 24 };
 const idle = { min: 1, desired: 1, max: 2 };
 const unscaled = { min: undefined, max: undefined };
+
+test.each([
+  [{ running: 8, desired: 8, stoppedParts: [], unreadCount: 5 }, '3 of 3 running (5 more not checked)'],
+  [{ running: 7, desired: 7, stoppedParts: ['pay'] }, '7 of 8 running'],
+])('a count of functions has only those that were read: %j', (counts, expected) => {
+  expect(formatRunningCount({ ...observedService(), ...counts, healthy: undefined }, counts.desired)).toBe(expected);
+});
 
 describe('raising capacity', () => {
   test('scales an idle service up to its active capacity', () => {
