@@ -226,13 +226,31 @@ test.each(Object.keys(OBSTACLES).flatMap((reason) => [HOME, STANDBY].map((region
 );
 
 test.each([
-  [30, true],
-  [31, false],
-])('%i functions fit into a service: %s', async (count, fits) => {
+  [30, ['api']],
+  [31, ['api', 'api-2']],
+  [61, ['api', 'api-2', 'api-3']],
+])('%i functions are drafted as %j, each beside its counterpart', async (count, serviceNames) => {
   const names = Array.from({ length: count - 1 }, (_, index) => `f${index}`);
-  const { services, notes, text } = await draftServices(...BASE, ...names.flatMap((name) => served(HOME, name)));
-  expect([services !== null, notes.includes('a service takes at most 30')]).toEqual([fits, !fits]);
-  expect(text).toContain(`functions: [read, ${names.join(', ')}]`);
+  const { services, open } = await draftServices(
+    ...BASE,
+    ...names.flatMap((name) => served(HOME, name)),
+    ...names.toReversed().flatMap((name) => served(STANDBY, name)),
+  );
+  const drafted = services as unknown as typeof ONLY_READ;
+
+  expect([drafted.map(({ name }) => name), open]).toEqual([serviceNames, []]);
+  expect(drafted.flatMap(({ home }) => home.functions).sort()).toEqual(['read', ...names].sort());
+  for (const { home, standby } of drafted) {
+    expect(standby.functions.toSorted()).toEqual(home.functions.toSorted());
+    expect(home.functions.length).toBeLessThanOrEqual(30);
+  }
+});
+
+test('31 functions beside one in the standby form no services', async () => {
+  const names = Array.from({ length: 30 }, (_, index) => `f${index}`);
+  const { services, notes } = await draftServices(...BASE, ...names.flatMap((name) => served(HOME, name)));
+  expect(services).toBeNull();
+  expect(notes).toContain('deploy the same functions to both');
 });
 
 test('a standby without functions is named', async () => {
