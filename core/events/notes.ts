@@ -161,9 +161,9 @@ export type Note =
   | { readonly kind: 'capacity-reached'; readonly service: string; readonly running: number }
   /** Whether a service that serves users has a stopped function in the target region. Recorded when that changes. */
   | { readonly kind: 'functions-read'; readonly service: string; readonly hasStopped: boolean; readonly words: string }
-  /** What became of services that Muster had stopped, and muster.yaml no longer lists. `commands` start those that it could not. */
+  /** What became of stopped services that muster.yaml no longer lists, or of counts that no tag holds. People run `commands`. */
   | {
-      readonly kind: 'removed-services';
+      readonly kind: 'removed-services' | 'provisioned-removed';
       readonly region: string;
       readonly words: string;
       readonly commands: readonly string[];

@@ -163,6 +163,7 @@ export function formatNote(note: Note): string {
     case 'jobs':
     case 'functions-read':
     case 'removed-services':
+    case 'provisioned-removed':
       return note.words;
     case 'capacity-kept':
       return 'capacity stays as it is: the standby may be serving already';

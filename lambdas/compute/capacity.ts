@@ -4,6 +4,7 @@ import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { ClientOptions } from '../base/clients.ts';
+import type { RecordNote } from './client.ts';
 import { getComputeClient } from './kinds.ts';
 
 /** Reads and sets the capacity of an application's services in one region, for every kind of service. */
@@ -26,7 +27,7 @@ export interface CapacityClient {
    * Sets min, max and desired. Also suspends or resumes the parts of scaling that `capacity` names. The order keeps
    * scaling from undoing the change. A repeated call has no effect.
    */
-  set(service: ServiceConfig, capacity: Capacity): Promise<void>;
+  set(service: ServiceConfig, capacity: Capacity, recordNote?: RecordNote): Promise<void>;
   /** Sets only min and max. It leaves the desired count alone, because auto scaling may just have raised it. */
   setBounds(service: ServiceConfig, bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
   /** Returns the service's scheduled scaling actions. */
@@ -42,7 +43,7 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
     observeCount: (service, previous) => getClient(service).observe('count', previous),
     observeRemaining: (service) => getClient(service).observe('left'),
     observeToStart: (service, scope) => getClient(service).parts?.observeEach() ?? getClient(service).observe(scope),
-    set: (service, capacity) => getClient(service).set(capacity),
+    set: (service, ...args) => getClient(service).set(...args),
     setBounds: (service, bounds) => getClient(service).setBounds(bounds),
     listScheduledActions: (service) => getClient(service).listScheduledActions(),
     findLastScalingCause: async (service, since_ms) => {

@@ -17,5 +17,13 @@ export const listRecordedProvisions = (
     // No alias has another name, and the name goes into printed commands.
     .filter(({ qualifier }) => /^[\w-]+$/.test(qualifier));
 
+export const formatProvisionCommand = (
+  region: string,
+  name: string,
+  qualifier: string,
+  count: number | string,
+): string =>
+  `aws lambda put-provisioned-concurrency-config --region ${region} --function-name ${name} --qualifier ${qualifier} --provisioned-concurrent-executions ${count}`;
+
 /** Returns the alias or version at the end of a qualified ARN. */
 export const getQualifier = (arn: string): string => arn.slice(arn.lastIndexOf(':') + 1);

@@ -37,7 +37,7 @@ lambda_reserve() {
   aws lambda put-function-concurrency --region "$REGION" --function-name "$1" --reserved-concurrent-executions "$2" >/dev/null
 }
 
-# Lambda refuses 0 beside provisioned concurrency. That is removed only once a tag has its count, as Muster does it.
+# Lambda refuses 0 beside provisioned concurrency. A planned move removes that only once a tag has its count.
 lambda_stop() {
   local error found arn count
   error=$(lambda_reserve "$1" 0 2>&1) && return
@@ -46,8 +46,11 @@ lambda_stop() {
     return 1
   fi
   while read -r arn count; do
-    aws lambda tag-resource --region "$REGION" --resource "$\{arn%:*}" --tags "$TAG_PREFIX$\{arn##*:}=$count" &&
-      aws lambda delete-provisioned-concurrency-config --region "$REGION" --function-name "$1" --qualifier "$\{arn##*:}" || return 1
+    aws lambda tag-resource --region "$REGION" --resource "$\{arn%:*}" --tags "$TAG_PREFIX$\{arn##*:}=$count" || {
+      [ "$\{METHOD:-}" != switchover ] || return 1
+      log "NO TAG has the provisioned concurrency of $1:$\{arn##*:} in $REGION. Set it to $count yourself after the next start"
+    }
+    aws lambda delete-provisioned-concurrency-config --region "$REGION" --function-name "$1" --qualifier "$\{arn##*:}" || return 1
     log "$1:$\{arn##*:} in $REGION has no provisioned concurrency, and cannot be deployed, until it is started again"
   done <<<"$found"
   lambda_reserve "$1" 0

@@ -4,17 +4,18 @@ import {
   type LambdaClient,
   ListTagsCommand,
   PutProvisionedConcurrencyConfigCommand,
-  type PutProvisionedConcurrencyConfigRequest,
   paginateListProvisionedConcurrencyConfigs,
   TagResourceCommand,
   UntagResourceCommand,
 } from '@aws-sdk/client-lambda';
 import {
+  formatProvisionCommand,
   getQualifier,
   listRecordedProvisions,
   PROVISIONED_TAG_PREFIX,
 } from '../../../core/compute/lambda/provisioned.ts';
 import { isNotFoundError, toCallFailure } from '../../base/errors.ts';
+import type { RecordNote } from '../client.ts';
 import { waitForTurn } from './pacing.ts';
 
 /** Returns the requested counts by qualified ARN. */
@@ -31,8 +32,13 @@ async function readProvisioned(
   return counts;
 }
 
-/** Removes a function's provisioned concurrency, but only once its tags hold the counts. Returns false if it has none. */
-export async function removeProvisioned(lambda: LambdaClient, quotaKey: string, name: string): Promise<boolean> {
+/** Removes a function's provisioned concurrency, but only once its tags or a note hold the counts. Returns false if it has none. */
+export async function removeProvisioned(
+  lambda: LambdaClient,
+  quotaKey: string,
+  name: string,
+  recordNote?: RecordNote,
+): Promise<boolean> {
   const counts = await readProvisioned(lambda, quotaKey, name);
   const [firstArn] = counts.keys();
   if (firstArn === undefined) return false;
@@ -40,7 +46,15 @@ export async function removeProvisioned(lambda: LambdaClient, quotaKey: string, 
   const Resource = firstArn.slice(0, firstArn.lastIndexOf(':'));
   const tags = [...counts].map(([arn, count]) => [PROVISIONED_TAG_PREFIX + getQualifier(arn), String(count)]);
   await waitForTurn(quotaKey);
-  await lambda.send(new TagResourceCommand({ Resource, Tags: Object.fromEntries(tags) }));
+  await lambda.send(new TagResourceCommand({ Resource, Tags: Object.fromEntries(tags) })).catch((error: unknown) => {
+    const { kind, text } = toCallFailure(error);
+    if (kind !== 'refused' || recordNote === undefined) throw error;
+
+    const region = Resource.split(':')[3] ?? '';
+    const words = `Muster removes the provisioned concurrency of ${name} in ${region} to stop it, and cannot restore that. When the function runs again, run the commands below. Lambda has refused the tag for the counts: ${text}`;
+    const commands = [...counts].map(([arn, count]) => formatProvisionCommand(region, name, getQualifier(arn), count));
+    return recordNote({ region, words, commands });
+  });
 
   for (const arn of counts.keys()) {
     await waitForTurn(quotaKey);
@@ -72,11 +86,8 @@ export async function restoreProvisioned(lambda: LambdaClient, quotaKey: string,
     if (!present.has(`${arn}:${Qualifier}`)) {
       if (count === undefined) continue;
       await waitForTurn(quotaKey);
-      const isAccepted = await tryProvision(lambda, {
-        FunctionName,
-        Qualifier,
-        ProvisionedConcurrentExecutions: count,
-      });
+      const input = { FunctionName, Qualifier, ProvisionedConcurrentExecutions: count };
+      const isAccepted = await lambda.send(new PutProvisionedConcurrencyConfigCommand(input)).then(() => true, isGone);
       isComplete &&= isAccepted;
       if (!isAccepted) continue;
     }
@@ -86,15 +97,10 @@ export async function restoreProvisioned(lambda: LambdaClient, quotaKey: string,
   return isComplete;
 }
 
-/** Also returns true if a deployment has deleted the alias or version, which then needs nothing. */
-async function tryProvision(lambda: LambdaClient, input: PutProvisionedConcurrencyConfigRequest): Promise<boolean> {
-  try {
-    await lambda.send(new PutProvisionedConcurrencyConfigCommand(input));
-    return true;
-  } catch (error) {
-    if (toCallFailure(error).kind !== 'refused') throw error;
-    return isNotFoundError(error);
-  }
+/** Returns whether a refusal means that a deployment has deleted the alias or version, which then needs nothing. */
+function isGone(error: unknown): boolean {
+  if (toCallFailure(error).kind !== 'refused') throw error;
+  return isNotFoundError(error);
 }
 
 function ignoreNotFound(error: unknown): undefined {

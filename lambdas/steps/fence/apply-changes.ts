@@ -5,7 +5,7 @@ import { foldOperation, type Operation } from '../../../core/operation/operation
 import { listFenceActsInForce } from '../../../core/operation/undo.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { Dependencies } from '../../ledger/dependencies.ts';
-import { applyFenceAction } from './fence-home.ts';
+import { applyFenceAction, type FenceContext } from './fence-home.ts';
 
 /** Time limit for each check and each change in the fenced region. */
 export const FENCE_CALL_TIMEOUT_MS = 3_000;
@@ -37,11 +37,10 @@ export async function recordFenceChanges(
 export async function tryFenceChanges(
   changes: readonly FenceChange[],
   scope: FenceScope,
-  { config }: Dependencies,
-  now_ms: number,
+  context: FenceContext,
 ): Promise<readonly FenceChange[]> {
   const results = await Promise.all(
-    changes.map(({ action }) => tryCall(applyFenceAction(action, scope, config, FENCE_CALL_TIMEOUT_MS, now_ms))),
+    changes.map(({ action }) => tryCall(applyFenceAction(action, scope, context, FENCE_CALL_TIMEOUT_MS))),
   );
   return changes.filter((_, index) => !results[index]?.ok);
 }

@@ -48,7 +48,7 @@ async function tryFence(id: string, deps: PollDependencies): Promise<'again' | '
   await recordFenceChanges(changes, operation, 'step:fence', deps);
   // People may have aborted during those calls.
   if ((await loadDueFence(id, deps)) === undefined) return 'done';
-  await tryFenceChanges(changes, scope, deps, deps.getNow_ms());
+  await tryFenceChanges(changes, scope, { ...deps, operation, now_ms: deps.getNow_ms() });
   return 'again';
 }
 

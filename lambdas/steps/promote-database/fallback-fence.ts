@@ -30,7 +30,7 @@ export const observeFallbackFence = async (context: StepContext): Promise<FenceO
   needsFenceBeforeCall(context) ? observeHomeFence(context) : undefined;
 
 export const applyFallbackFence = (action: FenceAction, context: StepContext): Promise<void> =>
-  applyFenceAction(action, getFenceScope(context), context.config, HOME_TIMEOUT_MS, context.now_ms);
+  applyFenceAction(action, getFenceScope(context), context, HOME_TIMEOUT_MS);
 
 /** Returns what to do before a forced call, and the state of home. Pure. */
 export function decideFallbackFence(

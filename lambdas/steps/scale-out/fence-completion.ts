@@ -61,7 +61,7 @@ export const scaleOutWithLateFence: Step<ScaleOutObservation, CapacityAction | F
   },
   perform: (action, context) =>
     'part' in action
-      ? applyFenceAction(action, getFenceScope(context), context.config, HOME_TIMEOUT_MS, context.now_ms)
+      ? applyFenceAction(action, getFenceScope(context), context, HOME_TIMEOUT_MS)
       : scaleOut.perform(action, context),
   handleRefusal: (action, failure) => ('part' in action ? handleFenceRefusal(failure) : undefined),
 };

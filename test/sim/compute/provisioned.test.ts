@@ -111,6 +111,22 @@ test('a rescue makes no call for the counts, and a home that wakes is stopped', 
     expect(readWrite(story, 'home')).toEqual({ reserved: 0, ...RECORDED });
   }));
 
+test('without room for a tag, a planned move goes back, but a fence stops the function and posts its counts', () =>
+  tell(TABLE, async (story) => {
+    const tags = Object.fromEntries(Array.from({ length: 50 }, (_, index) => [`t${index}`, '']));
+    findWrite(story.world, 'home')?.annotate({ tags });
+    expect((await story.run('promote shop'))?.ended?.outcome).toBe('failed');
+    expect(readWrite(story, 'home')).toEqual({ reserved: 40, ...PROVISIONED.home, ...tags });
+
+    const wake = await story.begin('home-lost');
+    await story.wait(3);
+    await story.run('promote shop');
+    wake();
+    await story.wait(3);
+    expect(readWrite(story, 'home')).toEqual({ reserved: 0, ...tags });
+    expect(story.readSlack()).toContain('shop-write-a --qualifier live --provisioned-concurrent-executions 20');
+  }));
+
 test('a count that Lambda refuses fails no move, is named by readiness, and returns when the canary ends', () =>
   tell(TABLE, async (story) => {
     findWrite(story.world, 'home')?.annotate({ weightedAliases: ['live'] });

@@ -243,7 +243,7 @@ test.each([
   }));
   const scope = { plan: { ...lost.plan, from, to }, app: { ...app, workers } };
   for (const worker of ['nightly', 'gone']) {
-    await applyFenceAction({ part: 'workers', worker }, scope, PLANNED.config, 3_000, PLANNED.now_ms);
+    await applyFenceAction({ part: 'workers', worker }, scope, PLANNED, 3_000);
   }
   expect(calls).toEqual([{ name: 'DisableRule', region: from, input: { Name, EventBusName: 'default' } }]);
 });
