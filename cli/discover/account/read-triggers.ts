@@ -1,10 +1,11 @@
 import { EventBridgeClient, ListRulesCommand } from '@aws-sdk/client-eventbridge';
 import { LambdaClient, paginateListEventSourceMappings } from '@aws-sdk/client-lambda';
 import { isForOwnEvents } from '../../../core/aws/event-rules.ts';
+import { getFunctionName } from '../../../core/compute/lambda/config.ts';
 import { createCliClientConfig } from '../../aws-account.ts';
 import type { Trigger } from '../inventory.ts';
 import type { Listing } from '../search-result.ts';
-import { getFunctionName, parseEventSource } from '../workers.ts';
+import { parseEventSource } from '../workers.ts';
 import { type AccountReader, paginate, readAllPages } from './reader.ts';
 
 /** Returns the event source mappings, and the default event bus's rules except those that AWS manages. */

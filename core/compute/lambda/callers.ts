@@ -3,7 +3,8 @@ import { getOtherSide, type Side } from '../../base/side.ts';
 import { type CheckContext, type CheckOutcome, fail } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
-import type { ServiceOfKind } from '../rules.ts';
+import { getFunctionName } from './config.ts';
+import type { LambdaService } from './pairs.ts';
 
 const DAY_S = 86_400;
 const EVENT_HISTORY_DAYS = 14;
@@ -28,13 +29,13 @@ const MetricsResponse = listSchema(
 export async function readMappings({ app, read }: CheckContext, side: Side) {
   const action = 'lambda:ListEventSourceMappings';
   const mappings = await read({ action, region: app[side], input: {}, schema: MappingsResponse });
-  return mappings.map(({ FunctionArn, ...mapping }) => ({ ...mapping, name: FunctionArn.split(':')[6] ?? '' }));
+  return mappings.map(({ FunctionArn, ...mapping }) => ({ ...mapping, name: getFunctionName(FunctionArn) }));
 }
 
 /** Finds the mappings that would go on polling for a stopped function. Muster disables only those under `workers`. */
 export async function checkMappings(
   context: CheckContext,
-  service: ServiceOfKind<'lambda'>,
+  service: LambdaService,
   side: Side,
 ): Promise<readonly CheckOutcome[]> {
   const { app } = context;
@@ -54,7 +55,7 @@ export async function checkMappings(
 /** Returns a metric's daily values of the last two weeks, for each function. */
 export async function readDailyValues(
   { app, now, read }: CheckContext,
-  service: ServiceOfKind<'lambda'>,
+  service: LambdaService,
   side: Side,
   [MetricName, Stat]: readonly [string, string],
 ): Promise<readonly (readonly number[])[]> {
@@ -92,7 +93,7 @@ function countSharedEvents(days: readonly number[], others: readonly (readonly n
  */
 export async function checkAsyncEvents(
   context: CheckContext,
-  service: ServiceOfKind<'lambda'>,
+  service: LambdaService,
   side: Side,
 ): Promise<readonly CheckOutcome[]> {
   const { app } = context;

@@ -2,18 +2,14 @@ import { servesBoth } from '../../base/config/serves.ts';
 import { formatCount } from '../../base/units.ts';
 import { type CheckContext, type CheckOutcome, fail, markNotChecked, warn } from '../../checks/check.ts';
 import { readPair } from '../../checks/comparison.ts';
-import type { ServiceOfKind } from '../rules.ts';
 import { readDailyValues } from './callers.ts';
-import { checkEachFunction, splitByFunction } from './pairs.ts';
+import { checkEachFunction, type LambdaService, pairFunctions } from './pairs.ts';
 import { readLambdaLimits, readServiceFunctions } from './settings.ts';
-
-type LambdaService = ServiceOfKind<'lambda'>;
 
 /** Reports the functions of home that Muster cannot compare, because it finds no counterpart in the standby. */
 export function checkUnpaired({ app }: CheckContext, service: LambdaService): readonly CheckOutcome[] {
-  const names = splitByFunction(service).flatMap(({ home, standby }) =>
-    standby.functions.length === 0 ? home.functions : [],
-  );
+  const pairs = pairFunctions(service);
+  const names = service.home.functions.filter((name) => !pairs.has(name));
   if (names.length === 0) return [];
 
   const list = `${names[0]}${names.length === 1 ? '' : ` and ${names.length - 1} more`}`;
@@ -64,29 +60,20 @@ export async function checkCapacity(
   const standbyPeaks = servesBoth(app) ? await readDailyValues(context, service, 'standby', metric) : [];
   const { UnreservedConcurrentExecutions: unreserved } = await readLambdaLimits(read, app.standby);
 
-  // The pairs begin with home's functions, in their order.
-  return splitByFunction(service).flatMap(
-    (
-      {
-        standby: {
-          functions: [name],
-        },
-      },
-      index,
-    ) => {
-      if (name === undefined || index >= homePeaks.length) return [];
-      const reserved = reservations.get(name);
-      const limit = reserved ?? unreserved;
-      const need = getUsualPeak(homePeaks[index]) + getUsualPeak(standbyPeaks[service.standby.functions.indexOf(name)]);
-      // A stopped function has a finding of its own.
-      if (need <= limit || reserved === 0) return [];
+  return [...pairFunctions(service)].flatMap(([atHome, name]) => {
+    const reserved = reservations.get(name);
+    const limit = reserved ?? unreserved;
+    const need =
+      getUsualPeak(homePeaks[service.home.functions.indexOf(atHome)]) +
+      getUsualPeak(standbyPeaks[service.standby.functions.indexOf(name)]);
+    // A stopped function has a finding of its own.
+    if (need <= limit || reserved === 0) return [];
 
-      const what = `${name} may run ${limit} at once in ${app.standby}, and on most days all users need ${need}`;
-      const fix =
-        reserved === undefined
-          ? `ask Service Quotas for more concurrent executions of Lambda in ${app.standby}`
-          : `raise its reserved concurrency, also under standby.reserved of the service ${service.name}`;
-      return fail(`throttled ${name}`, what, fix);
-    },
-  );
+    const what = `${name} may run ${limit} at once in ${app.standby}, and on most days all users need ${need}`;
+    const fix =
+      reserved === undefined
+        ? `ask Service Quotas for more concurrent executions of Lambda in ${app.standby}`
+        : `raise its reserved concurrency, also under standby.reserved of the service ${service.name}`;
+    return fail(`throttled ${name}`, what, fix);
+  });
 }

@@ -9,6 +9,9 @@ type LambdaTarget = ServiceOfKind<'lambda'>['home'];
 export const findReservation = ({ reserved = {} }: LambdaTarget, name: string): number | undefined =>
   Object.hasOwn(reserved, name) ? reserved[name] : undefined;
 
+/** Takes a function's ARN, with or without an alias, or its name. */
+export const getFunctionName = (arn: string): string => arn.split(':')[6] ?? arn;
+
 function checkReservations({ functions, reserved = {} }: LambdaTarget): KeyProblem[] {
   return Object.entries(reserved)
     .filter(([name]) => !functions.includes(name))

@@ -4,7 +4,7 @@ import { type CheckOutcome, runCheckSafely } from '../../checks/check.ts';
 import type { Pair } from '../../checks/comparison.ts';
 import type { ServiceOfKind } from '../rules.ts';
 
-type LambdaService = ServiceOfKind<'lambda'>;
+export type LambdaService = ServiceOfKind<'lambda'>;
 /** Two functions are the same if each is the only one of its region with a key. */
 type GetKey = (name: string, side: Side) => string | undefined;
 
@@ -49,6 +49,9 @@ export function pairNames(names: Pair<readonly string[]>): ReadonlyMap<string, s
   return pairs;
 }
 
+export const pairFunctions = ({ home, standby }: LambdaService): ReadonlyMap<string, string> =>
+  pairNames({ home: home.functions, standby: standby.functions });
+
 /** Returns one service for each pair of functions. A function whose counterpart is not certain stands alone. */
 export function splitByFunction(service: LambdaService): readonly LambdaService[] {
   const { home, standby } = service;
@@ -57,7 +60,7 @@ export function splitByFunction(service: LambdaService): readonly LambdaService[
     home: { ...home, functions: atHome === undefined ? [] : [atHome] },
     standby: { ...standby, functions: inStandby === undefined ? [] : [inStandby] },
   });
-  const pairs = pairNames({ home: home.functions, standby: standby.functions });
+  const pairs = pairFunctions(service);
   const paired = new Set(pairs.values());
   return [
     ...home.functions.map((name) => toService(name, pairs.get(name))),

@@ -1,16 +1,11 @@
-import * as v from 'valibot';
-import { callsFunction, isTeamWorkflow, writesTable } from '../../aws/workflows.ts';
-import type { WorkerConfig } from '../../base/config/schema.ts';
+import { callsFunction, writesTable } from '../../aws/workflows.ts';
 import { servesBoth } from '../../base/config/serves.ts';
 import { MAX_LEFT_SERVICES, toLeftService } from '../../base/left-behind.ts';
-import { NAME_PREFIX } from '../../base/names.ts';
-import { SIDES, type Side } from '../../base/side.ts';
 import {
   addPlace,
   type CheckContext,
   type CheckOutcome,
   findAccepted,
-  ignoreAbsent,
   isReadError,
   markNotChecked,
   type ReadinessCheck,
@@ -19,102 +14,24 @@ import {
   warn,
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
-import { listSchema } from '../../checks/response-schemas.ts';
-import { readMappings } from '../../compute/lambda/callers.ts';
-import { readFunctions } from '../../compute/lambda/settings.ts';
-import { listServicesOfKind } from '../../compute/rules.ts';
-import { listTeamFunctions } from '../../config/team-functions.ts';
 import { doesSwitchoverNeedStop } from '../../data/kinds.ts';
 import { lacksServices } from '../../plan/capacity/without-services.ts';
 import { CONSUMER_PREFIX, listSolvedIdPrefixes, searchesForFunctions, TASK_PREFIX } from '../../plan/unlisted-work.ts';
-import { type DataUser, readDataUse, readGuardedTables } from './data-users.ts';
+import {
+  type DataUser,
+  listNamedFunctions,
+  readGuardedTables,
+  readRegion,
+  readWorkerTargets,
+  readWorkflows,
+  type Search,
+  type Workflow,
+} from './data-users.ts';
 import { checkConsumer, readUnlistedConsumers } from './unlisted-consumers.ts';
 import { failIfMoved } from './unnamed-stop.ts';
 
-const WorkflowsResponse = listSchema('stateMachines', v.object({ name: v.string(), stateMachineArn: v.string() }));
-const WorkflowResponse = v.object({ name: v.string(), definition: v.string() });
-const TargetSchema = v.object({ Arn: v.string() });
-
 const WORKFLOW_PREFIX = formatFindingId({ kind: 'workflow', subject: '' });
 const ID_PREFIXES = [CONSUMER_PREFIX, TASK_PREFIX, WORKFLOW_PREFIX, 'other-function '];
-
-/** The variables in which the CDK's provider of a custom resource names the team's handlers. */
-const CDK_HANDLER_PATTERN = /^USER_(ON_EVENT|IS_COMPLETE)_FUNCTION_ARN$/;
-/** AWS's templates of a function that rotates a secret all have this variable. */
-const ROTATION_VARIABLE = 'SECRETS_MANAGER_ENDPOINT';
-
-type Workflow = v.InferOutput<typeof WorkflowResponse>;
-
-interface Search extends CheckContext {
-  /** Returns nothing if a read fails, and notes that. A stranger's function or workflow must not hide the others. */
-  readonly readIfPossible: <T>(subject: string, pending: Promise<readonly T[]>) => Promise<readonly T[]>;
-}
-
-const getFunctionName = (arn: string): string => arn.split(':')[6] ?? '';
-
-/** Returns the functions of a region that name the application's data, its helpers, and what it could not see. */
-async function readRegion(search: Search, side: Side, tables: readonly string[]) {
-  const region = search.app[side];
-  const all = await search.readIfPossible(`the other functions in ${region}`, readFunctions(search, side));
-  const pending = all
-    .filter(({ name }) => !name.startsWith(`${NAME_PREFIX}-`))
-    .map((one) => search.readIfPossible(`the databases of functions in ${region}`, readDataUse(search, one, tables)));
-
-  // These run only for a deployment or a rotation, and make no write of a user.
-  const helpers = all.flatMap(({ name: own, environment }) =>
-    environment.flatMap(({ name, value }) => {
-      if (name === ROTATION_VARIABLE) return own;
-      return CDK_HANDLER_PATTERN.test(name) ? getFunctionName(value) : [];
-    }),
-  );
-  const hasEncrypted = all.some(({ hasUnreadVariables }) => hasUnreadVariables);
-  const unread = hasEncrypted ? [markNotChecked(`the functions in ${region} whose variables are encrypted`)] : [];
-  return { users: (await Promise.all(pending)).flat(), helpers, unread };
-}
-
-/** Returns the functions of a region that an application of this account stops, or that Muster calls for it. */
-function listNamedFunctions({ app, fleet }: CheckContext, region: string): readonly string[] {
-  const apps = [app, ...Object.values(fleet)].filter(({ account }) => account?.id === app.account?.id);
-  return apps.flatMap((one) => [
-    ...SIDES.filter((side) => one[side] === region).flatMap((side) =>
-      listServicesOfKind(one, 'lambda').flatMap((service) => service[side].functions),
-    ),
-    ...listTeamFunctions(one).map(({ name }) => name),
-  ]);
-}
-
-/** Returns the functions that a worker calls at home, which a move therefore quiets. */
-async function readWorkerTargets(context: CheckContext, worker: WorkerConfig): Promise<readonly string[]> {
-  const { app, read } = context;
-  const region = app.home;
-  if (worker.kind === 'event-source-mapping')
-    return (await readMappings(context, 'home')).flatMap(({ UUID, name }) => (UUID === worker.home.uuid ? name : []));
-
-  if (worker.kind === 'schedule') {
-    const input = { Name: worker.home.name, GroupName: worker.home.group };
-    const schema = v.object({ Target: TargetSchema });
-    return [getFunctionName((await read({ action: 'scheduler:GetSchedule', region, input, schema })).Target.Arn)];
-  }
-
-  const input = { Rule: worker.home.name, EventBusName: worker.home.bus };
-  const schema = listSchema('Targets', TargetSchema);
-  const targets = await read({ action: 'events:ListTargetsByRule', region, input, schema });
-  return targets.map(({ Arn }) => getFunctionName(Arn));
-}
-
-async function readWorkflows({ app: { home: region }, read, readIfPossible }: Search): Promise<readonly Workflow[]> {
-  const subject = `the workflows in ${region}`;
-  const list = read({ action: 'states:ListStateMachines', region, input: {}, schema: WorkflowsResponse });
-  const pending = (await readIfPossible(subject, list)).filter(isTeamWorkflow).map(({ stateMachineArn }) => {
-    const input = { stateMachineArn };
-    const one = ignoreAbsent(read({ action: 'states:DescribeStateMachine', region, input, schema: WorkflowResponse }));
-    return readIfPossible(
-      subject,
-      one.then((workflow) => (workflow ? [workflow] : [])),
-    );
-  });
-  return (await Promise.all(pending)).flat();
-}
 
 function warnUnlessAccepted({ app }: CheckContext, name: string, idPrefix: string, what: string, fix: string) {
   const id = `${idPrefix}${name} `;

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CheckContext } from '../../../core/checks/check.ts';
-import { checkProvisioned } from '../../../core/compute/lambda/provisioned-check.ts';
-import { listServicesOfKind } from '../../../core/compute/rules.ts';
+import { getReadinessCheck } from '../../../core/readiness/checks.ts';
 import type { FunctionOptions } from '../../../simulator/lambda/spec.ts';
 import { HOME } from '../../sandbox/world/bare-world.ts';
 import { checkAccount } from './account.ts';
@@ -26,12 +25,8 @@ test.each<[string, Partial<FunctionOptions>, readonly string[], boolean?]>([
   ['a count that was deployed since', { tags: TAG, provisioned: { live: 5 } }, [SETTLED]],
 ])('a function with %s', (_, change, expected, mayLackProvisioned = false) =>
   checkAccount(changeFunctions(HOME, ['search'], change), async (context) => {
-    const hourly = { ...context, means: MEANS, mayLackProvisioned, isStoppedWhenPlanned: true };
-    const outcomes = await Promise.all(
-      listServicesOfKind(context.app, 'lambda').map((service) => checkProvisioned(hourly, service, 'home')),
-    );
-
-    const texts = outcomes.flat().flatMap((one) => {
+    const hourly = { ...context, means: MEANS, mayLackProvisioned, isMoveUnderWay: true };
+    const texts = (await getReadinessCheck('functions').run(hourly)).flatMap((one) => {
       if (one.verdict === 'pass') return [];
       return one.isSettled ? `settled: ${one.id}` : `${one.verdict}: ${one.fix}`;
     });
