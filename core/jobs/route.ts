@@ -1,5 +1,6 @@
 import type { JobObstacle } from '../aws/queues.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { servesBoth } from '../base/config/serves.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getOtherSide, type Side } from '../base/side.ts';
 import { listFindingSubjects } from '../checks/finding-ids.ts';
@@ -83,8 +84,9 @@ export function findHoldAfterVisit(
   findings: Readiness['findings'],
 ): JobObstacle | undefined {
   const isAccepted = app.readiness?.accept?.some(({ name }) => name === queue);
-  // A team may have left the check out for a stream. Then no one has seen the queue empty.
-  const isUnchecked = app.readiness?.leaveOut.some(({ check }) => check === 'stream-workers');
+  // A team may have left the check out for a stream, and then no one has seen the queue empty. Where both regions
+  // serve, the check never looks.
+  const isUnchecked = !servesBoth(app) && app.readiness?.leaveOut.some(({ check }) => check === 'stream-workers');
   const hadJobs = listFindingSubjects(findings, 'standby-jobs').includes(queue);
   if (isAccepted || !(hadJobs || isUnchecked)) return undefined;
 

@@ -119,3 +119,9 @@ test('without the check of the standby’s queue, DNS alone forwards only from a
   expect(findHold([{ name: 'orders', why: 'they may run' }])).toBeUndefined();
   expect(findHoldAfterVisit(SHOP_WITH_QUEUE, 'orders', [])).toBeUndefined();
 });
+
+test('where both regions serve, leaving out a check that counts nothing there holds no job', () => {
+  const readiness: ApplicationConfig['readiness'] = { leaveOut: [{ check: 'stream-workers', why: 'it is safe' }] };
+  expect(findHoldAfterVisit({ ...SHOP_WITH_QUEUE, readiness, serves: 'both' }, 'orders', [])).toBeUndefined();
+  expect(findHoldAfterVisit({ ...SHOP_WITH_QUEUE, readiness }, 'orders', [])).toBeDefined();
+});
