@@ -4,7 +4,7 @@ import { mayMove } from '../base/mode.ts';
 import type { Side } from '../base/side.ts';
 import { formatCount } from '../base/units.ts';
 
-type QueuePair = Readonly<Record<Side, string>>;
+export type QueuePair = Readonly<Record<Side, string>>;
 
 /** A pair of queues with jobs in the standby. `count` is absent if SQS did not answer. */
 export interface StandbyJobs extends QueuePair {

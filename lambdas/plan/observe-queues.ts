@@ -1,13 +1,13 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import { listIdleQueues, type StandbyJobs } from '../../core/plan/standby-jobs.ts';
+import { listIdleQueues, type QueuePair, type StandbyJobs } from '../../core/plan/standby-jobs.ts';
 import { createQueueClients } from '../aws/queues.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { INTERACTIVE_LIMITS } from './limits.ts';
 
 /** Starts to read one side's queues. `state` is undefined for one that does not answer as soon as a healthy home does. */
-export function observeQueues(app: ApplicationConfig, side: Side, pairs: readonly StandbyJobs[]) {
+export function observeQueues(app: ApplicationConfig, side: Side, pairs: readonly QueuePair[]) {
   const budget = startWaitBudget(INTERACTIVE_LIMITS.home_ms);
   const openQueue = createQueueClients(app[side], getBestEffortOptions(app, budget.limit_ms));
 

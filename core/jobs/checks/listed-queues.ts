@@ -11,9 +11,8 @@ import {
   toIsolatedReader,
   warn,
 } from '../../checks/check.ts';
+import type { QueuePair } from '../../plan/standby-jobs.ts';
 import { findSharedSender } from '../senders.ts';
-
-export type QueuePair = Readonly<Record<Side, string>>;
 
 const PoliciesSchema = v.object({
   Policy: v.optional(v.string()),

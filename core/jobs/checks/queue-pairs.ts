@@ -6,9 +6,10 @@ import { dropUnresolvedNames } from '../../compute/env-references.ts';
 import { readServiceContainers } from '../../compute/read-containers.ts';
 import { listMappings } from '../../data/streams.ts';
 import { isServerless, isWorkerService } from '../../plan/capacity/capacity-calls.ts';
+import type { QueuePair } from '../../plan/standby-jobs.ts';
 import { listQueueNames, pairQueues, type QueueAddress } from '../queue-names.ts';
 import { areFedAlike } from '../senders.ts';
-import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
+import { readQueuePolicies } from './listed-queues.ts';
 import { readMapping } from './read-mapping.ts';
 
 export interface FoundPair extends QueuePair {

@@ -12,9 +12,9 @@ import {
 } from '../../checks/check.ts';
 import { formatFindingId } from '../../checks/finding-ids.ts';
 import { keepsOwnJobs } from '../../plan/job-notices.ts';
-import { describeStandbyJobs } from '../../plan/standby-jobs.ts';
+import { describeStandbyJobs, type QueuePair } from '../../plan/standby-jobs.ts';
 import { areFedAlike } from '../senders.ts';
-import { type QueuePair, readQueuePolicies } from './listed-queues.ts';
+import { readQueuePolicies } from './listed-queues.ts';
 import { findQueuePairs } from './queue-pairs.ts';
 
 /**

@@ -177,6 +177,15 @@ test('a job that cannot be deleted is copied only once', async () => {
   expect([standby.list().length, home.isEmpty]).toEqual([5, true]);
 });
 
+test('a queue is not called empty in a run in which a call has failed, because SQS’s count may lag', async () => {
+  const { home, faults, run, listNotes } = await setUp();
+  addJobs(home, 1);
+  faults[`${HOME} DeleteMessageBatch`] = { after: timeoutError() };
+
+  await run();
+  expect([listBodies(home), listNotes()]).toMatchObject([[], [{ state: 'waiting', waiting: 1 }]]);
+});
+
 test('two FIFO jobs with one deduplication id both follow, and a copy whose answer was lost arrives once', async () => {
   const { home, standby, faults, run } = await setUp({ isFifo: true });
   const job = { MessageBody: 'rebuild the index', MessageGroupId: 'g0', MessageDeduplicationId: 'rebuild' };
