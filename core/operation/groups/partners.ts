@@ -1,5 +1,4 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
-import { findPlannedInstance } from '../../data/added-instance.ts';
 import { hasDatabase } from '../../data/kinds.ts';
 import { findOpenWait } from '../folds/steps.ts';
 import type { Operation } from '../operation.ts';
@@ -55,13 +54,6 @@ function isHaltedInSource(move: Operation): boolean {
 export const isLeaving = (move: Operation): boolean => hasMoveBegun(move) && !isHaltedInSource(move);
 
 export const hasLeft = ({ isBehind, move }: Partner): boolean => (move ? isLeaving(move) : !isBehind);
-
-/** Returns whether the partner's forced move is on its way, but must create an instance before it moves the writer. */
-export const isCreatingInstance = ({ move }: Partner): boolean =>
-  move?.plan.forced === true &&
-  findPlannedInstance(move.plan, 'before-move') !== undefined &&
-  move.noReturn === undefined &&
-  !isHaltedInSource(move);
 
 /** Returns a partner that stays while this move leaves, or the reverse. Two running moves are not separated. Pure. */
 export function diagnoseSeparation(own: Operation, partners: readonly Partner[]): Separation | undefined {
