@@ -14,6 +14,8 @@ const ROW_BY_FUNCTION: Readonly<Record<string, string>> = {
   notify: '| Muster [cannot post a request]',
   'step-request-approval': '| A request, other than for a deletion, lacks an approval',
   'step-read-approval': '| A request, other than for a deletion, lacks an approval',
+  'step-fence': '| While users are served, [a step is stuck]',
+  'step-stop-writes': '| While users are served, [a step is stuck]',
   'step-scale-out': '| While users are served, [a step is stuck]',
   'step-set-switches': '| While users are served, [a step is stuck]',
   'step-verify': '| While users are served, [a step is stuck]',
