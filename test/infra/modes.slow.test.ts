@@ -150,6 +150,7 @@ test('in `drill` mode, the drill’s steps and the reconciler keep the write per
 test('in `observe` mode, the monitoring and planning functions keep their read permissions', () => {
   const isPartOfChange = (role: string, action: string): boolean =>
     (/^reconciler/i.test(role) && /:(DescribeUserPoolClient|DescribeKey|GetRoutingControlState)$/.test(action)) ||
+    (/^reconciler/i.test(role) && /^lambda:List(Tags|ProvisionedConcurrencyConfigs)$/.test(action)) ||
     (/^(reconciler|command)/i.test(role) && action.startsWith('sqs:'));
   const needed = move.reads.filter(
     ({ role, action }) => /^(watch|readiness|command|reconciler)/i.test(role) && !isPartOfChange(role, action),
