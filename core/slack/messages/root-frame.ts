@@ -1,4 +1,5 @@
 import type { Config } from '../../base/config/schema.ts';
+import { withSlashCommand } from '../../base/slash-command.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { getRunModeRules } from '../../plan/live-drill.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
@@ -33,6 +34,8 @@ export function createFirstScreenPredicate(
   const rowCountBelow =
     countButtonRows([...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)]) +
     countScreenRows([...listPageFailureLines(operation), formatPlanIds(operation)], 'desktop');
-  return (lines, extraRowCount = 0) =>
-    fitsFirstScreen(title, [`${mentions}${lines.join('\n')}`], rowCountBelow + extraRowCount);
+  return (lines, extraRowCount = 0) => {
+    const text = withSlashCommand(`${mentions}${lines.join('\n')}`, config.slack.command);
+    return fitsFirstScreen(title, [text], rowCountBelow + extraRowCount);
+  };
 }

@@ -4,6 +4,7 @@ import { formatWayBackLines } from '../../../../core/slack/messages/choices.ts';
 import { formatActionLines } from '../../../../core/slack/messages/next-action.ts';
 import { listChannelNotices } from '../../../../core/slack/messages/notices.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
+import { createFirstScreenPredicate } from '../../../../core/slack/messages/root-frame.ts';
 import { formatTopLines } from '../../../../core/slack/messages/root-top.ts';
 import { countScreenRows } from '../../../../core/slack/messages/rows.ts';
 import { getPhase } from '../../../../core/slack/messages/state.ts';
@@ -168,6 +169,17 @@ describe('a skipped traffic switch', () => {
     // The reason gives way, and the instructions stay.
     expect(lines.join('\n')).toMatch(/by hand.*\*Retry\*.*\*Skip\*/s);
     expect(countScreenRows([`@U0ANA @U0BO @U0CHEN ${lines.join('\n')}`], 'phone')).toBeLessThanOrEqual(10);
+  });
+
+  test('the first screen is measured with the team’s own slash command', () => {
+    const streams = skip();
+    const fits = (command: string): boolean => {
+      const config = { ...TEAM_CONFIG, slack: { ...TEAM_CONFIG.slack, command } };
+      const operation = streams.operation();
+      const predicate = createFirstScreenPredicate(operation, config, getPhase(operation, config, streams.now));
+      return predicate(['/dr '.repeat(60)]);
+    };
+    expect([fits('/dr'), fits('/dr-staging')]).toEqual([true, false]);
   });
 
   test('after a skipped traffic switch, the thread says that the move still needs the Route 53 API', () => {
