@@ -321,7 +321,16 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         // A standby whose instance was left behind stays fenced until it has a replica again. Its page returns then too.
         const kind = getDatabaseKind(app);
         const isStale = kind.staysWritable && !kind.hasFollower(app, world);
+        // A failback switches off a consumer that was on in both regions, and the standby's jobs follow home instead.
+        const mayConsumerBeOff = setup['consumesInBoth'] === true && last?.plan.kind === 'failback';
+        const switchedWorkers = app.config.workers.filter(
+          (one) =>
+            (mayConsumerBeOff && one.kind === 'event-source-mapping') ||
+            // A disabled rule would drop the events of the users who stay in the standby.
+            (isShared && last !== undefined && one === findEventRule(app.config)),
+        );
         const mayStay = (line: string): boolean =>
+          switchedWorkers.some(({ name }) => line.startsWith(`standby: ${name} is `)) ||
           (isStale && line.startsWith('standby: the listener ')) ||
           app.config.services.some(
             // Only a verified move has a bake.

@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
+import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import type { Operation } from '../../../../core/operation/operation.ts';
 import { SAFETY } from '../../../../sandbox/explorer/rules/safety.ts';
+import { createDirectReader } from '../../../../sandbox/world/kinds/site.ts';
+import { EVENT_RULE } from '../../../../sandbox/world/seed-workers.ts';
 import { OPERATION_ID, requestedPromote, runningPromote } from '../../../core/messages-world.ts';
-import { STANDBY, startStandby } from '../../world/bare-world.ts';
+import { createBareWorld, STANDBY, startStandby } from '../../world/bare-world.ts';
 import { startRule } from './scene.ts';
 
 test.each([
@@ -44,6 +47,58 @@ test.each([
   startStandby(world, app);
   hooks.onEnd?.(truth, undefined);
   expect(failures).toEqual(expected);
+});
+
+test.each([
+  ['failback', 'consumer', 0],
+  ['aborted promote', 'consumer', 1],
+  ['drill', 'consumer', 1],
+  ['failback', 'rule', 1],
+  ['failback', 'rule among users', 0],
+  ['aborted promote', 'rule among users', 1],
+])('after the %s, a switched %s in the standby gives %i failures', async (after, what, count) => {
+  const move = runningPromote().operation();
+  const isFailback = after === 'failback';
+  const operation = {
+    ...move,
+    plan: { ...move.plan, kind: after.split(' ').at(-1) },
+    noReturn: isFailback ? move.noReturn : undefined,
+    ended: { outcome: after === 'aborted promote' ? 'aborted' : 'succeeded' },
+  } as Operation;
+  const [uuid, rule] = [{ uuid: '0a1b2c3d-0000-4000-8000-000000000001' }, { name: 'shop-placed', bus: 'default' }];
+  const workers = [
+    { kind: 'event-source-mapping', name: 'invoices', home: { uuid: uuid.uuid.replace(/1$/, '2') }, standby: uuid },
+    { kind: 'eventbridge-rule', name: EVENT_RULE, home: rule, standby: rule },
+  ] as const;
+  const {
+    world,
+    shop: app,
+    pass,
+  } = createBareWorld({ areMappingsOnInBoth: true }, (config) => ({
+    ...config,
+    applications: {
+      ...config.applications,
+      shop: { ...config.applications['shop'], workers: [...workers] } as ApplicationConfig,
+    },
+  }));
+  const { hooks, failures, truth } = startRule(
+    SAFETY['as-it-was'],
+    { listOperations: () => [operation] },
+    { world, app, setup: { consumesInBoth: true } },
+  );
+
+  const call = createDirectReader(world, app);
+  if (what === 'consumer')
+    call(STANDBY, world.accounts.of(app.config).lambda.service, 'UpdateEventSourceMapping', {
+      UUID: uuid.uuid,
+      Enabled: false,
+    });
+  else call(STANDBY, app.services.eventbridge.service, 'EnableRule', { Name: rule.name });
+  await pass(120);
+  const users = what === 'rule among users' ? { routedTo: undefined, servedIn: [app.config.home, STANDBY] } : {};
+  hooks.onEnd?.({ ...truth, ...users }, undefined);
+
+  expect(failures).toHaveLength(count);
 });
 
 test.each([
