@@ -61,6 +61,19 @@ test('a switchover waits for the global cluster and for an unfinished copy', () 
 });
 
 const users = FORCED_PROMOTE.facts.users ?? expect.unreachable();
+test('a switchover waits while a recent lag exceeds five minutes, unless users fail or it has begun', () => {
+  const showLag = (lag_ms: number, age_s = 60) => ({ lag: known({ lag_ms, age_s }) });
+  const lagging = showLag(301_000);
+  expect(isBlocked(AURORA, lagging)).toBe(true);
+
+  expect(isBlocked(AURORA, showLag(300_000))).toBe(false);
+  expect(isBlocked(AURORA, showLag(301_000, 600))).toBe(false);
+  expect(isBlocked(AURORA, { lag: unknown('no answer') })).toBe(false);
+  expect(isBlocked(AURORA, { ...lagging, status: 'switching-over' })).toBe(false);
+  expect(isBlocked({ ...AURORA, facts: { ...AURORA.facts, users } }, lagging)).toBe(false);
+  expect(isBlocked(approvedOperation([], FORCED_PROMOTE), lagging)).toBe(false);
+});
+
 test('in an outage, the only background work that delays a replica is a backup', () => {
   const rescue = { ...REPLICA, facts: { ...REPLICA.facts, users } };
   expect(STATUSES.filter((status) => isBlocked(rescue, showReplica(status)))).toEqual(['backing-up', ...DISRUPTIVE]);
