@@ -38,6 +38,7 @@ import { loadMaintenance } from './maintenance.ts';
 import { connectToSlack, createAlertQueue, postWatchMessage } from './notify.ts';
 import { markForPaging, pageOutage } from './page.ts';
 import { awaitPageAndPost } from './page-failure.ts';
+import { readPartnerAdvice } from './partner-advice.ts';
 import { awaitAndRecordChecks } from './record-outcome.ts';
 import { observeDataAdvice, watchTwoWriters } from './watch-databases.ts';
 import { type ObservedTarget, watchEntrances } from './watch-entrances.ts';
@@ -237,10 +238,15 @@ async function reportChange(
   maintenance: Maintenance,
 ): Promise<void> {
   // Reload the context, because a move that began or ended during the checks may have caused the change.
-  const [context, advice] = await Promise.all([loadWatchContext(target), observeDataAdvice(target, placement)]);
+  const [context, advice, writeAdvice] = await Promise.all([
+    loadWatchContext(target),
+    observeDataAdvice(target, placement),
+    readPartnerAdvice(target, change, intendedRegion),
+  ]);
   if (context.isMoveAffectingUsers || context.intendedRegion !== intendedRegion) return;
   const details = {
     ...advice,
+    ...(writeAdvice && { writeAdvice }),
     ...markOpenFailback(context.newestOperation),
     ...findSetBackTool(placement, app, endedMove),
     ...(isAfterMove && { isAfterMove }),

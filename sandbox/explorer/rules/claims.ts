@@ -21,6 +21,8 @@ export interface Posted {
   readonly claims: MessageClaims;
   /** The message names a failed test write. Such a doubt makes no claim about users. */
   readonly doubtsWrites?: boolean;
+  /** The region in which the message places a partner's database, as the cause of failed test writes. */
+  readonly partnerDatabaseRegion?: string | undefined;
   readonly saysNothingIsNeeded?: boolean;
   readonly lossEstimates?: readonly LossEstimate[];
 }
@@ -36,6 +38,7 @@ export function readPost(world: World, message: Message, application: string): P
     operation: shown?.operation,
     hasEnded: shown?.phase === 'ended',
     doubtsWrites: /test writes? gets? |cannot tell whether users can write.*test write: /s.test(text),
+    partnerDatabaseRegion: new RegExp(`the database of \\S+ is in (\\S+), and ${application} runs`).exec(text)?.[1],
     saysNothingIsNeeded: text.includes(NOTHING_NEEDED_TEXT),
     lossEstimates: listLossEstimates(`${message.text} ${text}`),
     claims:

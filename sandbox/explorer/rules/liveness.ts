@@ -13,7 +13,7 @@ import { STEPS_THAT_ADMIT_USERS } from '../people/objections.ts';
 import { hampersCopies } from '../settings/settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
-import { countRunning, isWritingAstray } from '../truth/truth.ts';
+import { countRunning, isWritingAstray, readTruth } from '../truth/truth.ts';
 import {
   hasOneRegionTable,
   hasSkipped,
@@ -112,7 +112,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
   },
 
   /** After 6 minutes of outage with no operation that could end it, the newest message about users says so. */
-  'outage-is-told': ({ stage, app, posts, fail, countMinutes }) => {
+  'outage-is-told': ({ stage, world, app, posts, fail, countMinutes }) => {
     let wasDoubtEnough = false;
     return {
       onSample: ({ isDown, routedTo, users }, operation) => {
@@ -125,8 +125,13 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
         if (countMinutes(isAlone && !hasSpread) <= 6) return;
         // People read the channel from below: an edit of an older message is no news.
         const messages = new Map(posts.filter(({ isInChannel }) => isInChannel).map((one) => [one.id, one]));
+        // Muster cannot see which database a write needs. It must name the failed test write, and a partner's distant one.
+        const writers = world.applications.filter((one) => one !== app).map((one) => readTruth(world, one).writer);
+        const namesCause = (region: string | undefined): boolean =>
+          region !== undefined && region !== routedTo && writers.includes(region);
         const newest = [...messages.values()].findLast(
-          ({ claims, doubtsWrites }) => claims.users !== undefined || (isDoubtEnough && doubtsWrites),
+          ({ claims, doubtsWrites, partnerDatabaseRegion }) =>
+            claims.users !== undefined || (doubtsWrites && (isDoubtEnough || namesCause(partnerDatabaseRegion))),
         );
         if (newest !== undefined && newest.claims.users?.canWrite !== 'all') return;
         fail(
