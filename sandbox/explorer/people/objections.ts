@@ -1,5 +1,6 @@
 import type { PlanChoice } from '../../../core/events/events.ts';
 import type { StepState } from '../../../core/operation/folds/steps.ts';
+import { findPartnerWait } from '../../../core/operation/groups/partner-wait.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
 import { isOutage } from '../../../core/plan/placement/users.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
@@ -47,6 +48,12 @@ export const STEPS_THAT_ADMIT_USERS = ['switch-listener', 'switch-traffic'] as c
 /** Several questions say that Skip is right if the target only needs the writer. The team knows whether it does. */
 const SKIP_FOR_WRITER_HINT = /(lack|needs) the writer/;
 
+/** Returns whether Skip would part a serving application from a partner that has no move, which the question warns of. */
+function wouldStrandPartner(stage: Stage, app: RunningApplication, operation: Operation): boolean {
+  const partner = stage.world.applications.find(({ name }) => name === findPartnerWait(operation)?.partner);
+  return partner !== undefined && stage.findOpenOperation(partner) === undefined && readTruth(stage.world, app).isWell;
+}
+
 /**
  * Returns the decision of people who meant to skip a paused step but read its message first. They may retry or abort
  * instead, if the fault persists or the outage is over.
@@ -54,13 +61,15 @@ const SKIP_FOR_WRITER_HINT = /(lack|needs) the writer/;
 export function reconsiderSkip(
   stage: Stage,
   app: RunningApplication,
-  { facts, noReturn, plan }: Operation,
+  operation: Operation,
   { step, pause }: StepState,
 ): 'skip' | 'retry' | 'abort' {
+  const { facts, noReturn, plan } = operation;
   // Skip needs accelerated recovery or work by hand, and helps no user without them.
   if (pause?.waitsFor !== undefined) return 'retry';
   const hasOutageEnded = facts.users !== undefined && isOutage(facts.users) && readTruth(stage.world, app).isWell;
   if (pause?.cause === 'gate' && noReturn === undefined && isMoveFromHome(plan) && hasOutageEnded) return 'abort';
+  if (wouldStrandPartner(stage, app, operation)) return 'abort';
   const question = `${pause?.why} ${formatSkipEffect({ step, pause }, plan, app.config)}`;
   if (SKIP_FOR_WRITER_HINT.test(question) && app.lacksOnlyWriter(plan.to)) return 'skip';
   const isBroken =
