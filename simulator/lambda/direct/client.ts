@@ -64,6 +64,9 @@ const OWN_TURNS = {
 let isFirst = true;
 /** Signing keys that this environment has already made. */
 const keys = new Set<string>();
+/** The SDK keeps the keys of its last 50 derivations (`getSigningKey` of @smithy/signature-v4). */
+const MAX_DERIVATIONS = 50;
+const derivations: string[] = [];
 const DAY_MS = 86_400_000;
 
 export class DirectClient {
@@ -185,6 +188,9 @@ export class DirectClient {
 /** Calls that begin together all make it. */
 async function makeKey(key: string): Promise<void> {
   if (keys.has(key)) return;
+
+  derivations.push(key);
+  for (const oldest of derivations.splice(0, derivations.length - MAX_DERIVATIONS)) keys.delete(oldest);
   await pass(NEW_KEY - OWN_TURNS.key);
   keys.add(key);
 }
