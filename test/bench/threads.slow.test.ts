@@ -12,6 +12,8 @@ async function startWaitingProcess(command: string, ...args: string[]) {
     child.kill();
   });
   await expect.poll(() => readFileSync(`/proc/${child.pid}/stat`, 'utf8'), { timeout: 30_000 }).toContain(') S ');
+  // On a busy machine, the kernel shows the state before it names the function in which the process waits.
+  await expect.poll(() => readFileSync(`/proc/${child.pid}/wchan`, 'utf8'), { timeout: 30_000 }).not.toBe('0');
   return threads;
 }
 
