@@ -18,8 +18,9 @@ export function listIdleQueues(app: ApplicationConfig): readonly QueuePair[] {
   return (app.queues ?? []).filter(({ home }) => accept.every(({ name }) => name !== home));
 }
 
+/** People may read the advice days later, and after a promote the same queue has the users' jobs. */
 const formatPurge = (region: string, { standby }: QueuePair): string =>
-  `\`aws sqs purge-queue --region ${region} --queue-url $(aws sqs get-queue-url --region ${region} --queue-name ${standby} --output text)\``;
+  `\`aws sqs purge-queue --region ${region} --queue-url $(aws sqs get-queue-url --region ${region} --queue-name ${standby} --output text)\` (never after a promote: it deletes users’ jobs too)`;
 
 /** Returns the finding about jobs that wait in a standby at rest. */
 export const describeStandbyJobs = (region: string, pair: QueuePair): { what: string; fix: string } => ({

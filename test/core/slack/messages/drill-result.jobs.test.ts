@@ -30,6 +30,7 @@ test.each(['succeeded', 'failed', 'aborted'] as const)(
       );
       expect(text).toMatch(/add mail-a to `?readiness.accept/);
       expect(text).toMatch(/aws sqs purge-queue --region us-west-2 .*--queue-name mail-b --output text\)/);
+      expect(text).toContain('never after a promote');
     }
     expect(readEnd({ outcome }).join()).not.toContain('queue');
   },
