@@ -17,7 +17,7 @@ import { comparePromotes, formatPromotes } from './promote.ts';
 import { compareTimings, formatTimings } from './timings.ts';
 
 const USAGE = `usage: npm run -s bench -- cold-start|bundles|lost-rows|orders|page|promote [--json]
-       npm run -s bench -- planned [replica] [aurora] [table] [--json]
+       npm run -s bench -- planned [replica] [aurora] [table] [cname] [--json]
        npm run -s bench -- scale [fleet] [audit] [list] [aged] [debug] [year] [--json]
        npm run -s bench -- timings OTHER_CHECKOUT [simulated] [validate] [rehearse] [init] [audit] [doctor] [setup] [--json]
        npm run -s bench -- lambda [CASE ...] [--json]

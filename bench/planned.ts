@@ -9,19 +9,20 @@ import type { Script } from '../sandbox/rehearsal/scenario.ts';
 import { teamOf } from '../sandbox/rehearsal/scenarios/own-team.ts';
 import { measureUserDowntime, type UserDowntime } from '../sandbox/rehearsal/user-downtime.ts';
 import type { RunningApplication } from '../sandbox/world/applications.ts';
+import { withShortTtl } from '../sandbox/world/cname-pairs.ts';
 import { createWorld, type World } from '../sandbox/world/world.ts';
 import { VirtualClock } from '../simulator/clock.ts';
 import { PlannedScript } from './planned-script.ts';
+
+const TABLE = { database: 'none', data: [{ kind: 'dynamodb-table', name: 'orders', writes: 'one-region' }] } as const;
 
 /** Each set-up is a file of examples/configs, with changes to its application. */
 const SET_UPS = {
   replica: { title: 'read replica', file: 'replica', changes: {} },
   aurora: { title: 'Aurora, cluster endpoints', file: 'aurora', changes: {} },
-  table: {
-    title: 'one-region table on ECS',
-    file: 'replica',
-    changes: { database: 'none', data: [{ kind: 'dynamodb-table', name: 'orders', writes: 'one-region' }] },
-  },
+  table: { title: 'one-region table on ECS', file: 'replica', changes: TABLE },
+  /** Only with `stop`, because the script changes only aliases. */
+  cname: { title: 'table, CNAMEs of 10 s', file: 'replica', changes: TABLE },
 } as const;
 type SetUp = keyof typeof SET_UPS;
 
@@ -56,6 +57,11 @@ const USERS_FOLLOW_MS = 190_000;
 type Downtime = Pick<UserDowntime, 'mean_s' | 'worst_s'>;
 type Mover = (world: World, app: RunningApplication, move: Move) => Promise<void>;
 
+interface Team {
+  readonly config: Config;
+  readonly cnamePairs: boolean;
+}
+
 /** One move of one seed. */
 export interface PlannedRow {
   readonly setUp: SetUp;
@@ -78,10 +84,14 @@ export async function comparePlannedMoves(setUps: readonly SetUp[], seeds: reado
   const rows: PlannedRow[] = [];
   for (const strategy of listKeys(STRATEGIES)) {
     for (const setUp of setUps) {
-      const config = buildConfig(setUp, strategy);
+      const cnamePairs = setUp === 'cname';
+      if (cnamePairs && strategy !== 'stop') continue;
+      const config = cnamePairs ? withShortTtl(buildConfig(setUp, strategy)) : buildConfig(setUp, strategy);
       for (const seed of seeds) {
-        const muster = await play(config, seed, moveWithMuster);
-        const script = await play(config, seed, (world, app, move) => new PlannedScript(world, app).move(MOVES[move]));
+        const muster = await play({ config, cnamePairs }, seed, moveWithMuster);
+        const script = await play({ config, cnamePairs }, seed, (world, app, move) =>
+          new PlannedScript(world, app).move(MOVES[move]),
+        );
         for (const move of listKeys(MOVES))
           rows.push({ setUp, strategy, move, seed, muster: muster[move], script: script[move] });
       }
@@ -110,10 +120,10 @@ const moveWithMuster: Mover = async (world, { config, name }, command) => {
 };
 
 /** Plays a promote and its failback. With the same seed, Muster and the script get the same durations from AWS. */
-async function play(config: Config, seed: string, mover: Mover): Promise<Record<Move, Downtime>> {
+async function play({ config, cnamePairs }: Team, seed: string, mover: Mover): Promise<Record<Move, Downtime>> {
   const clock = new VirtualClock(START_MS);
   const artifacts = await loadArtifacts(config, 'direct');
-  const world = createWorld({ config, seed, clock, artifacts, changes: { drains: true } });
+  const world = createWorld({ config, seed, clock, artifacts, changes: { drains: true, cnamePairs } });
   for (const [name, duration_s] of Object.entries(PREPARATION_S)) world.environment.fix(name, duration_s * 1000);
   const [app] = world.applications;
   if (app === undefined) throw new Error('the file has no application');

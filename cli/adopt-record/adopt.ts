@@ -40,7 +40,7 @@ export async function adoptRecord(
   });
   const oldSets = readSets ?? [];
 
-  const pairSets = buildFailoverPairSets(traffic, await readPrimaryCheckId(dependencies, traffic));
+  const pairSets = buildFailoverPairSets(traffic, await readPrimaryCheckId(dependencies, traffic), oldSets);
   const changes = diffRecordSets(oldSets, pairSets);
   if (changes.length === 0) {
     terminal.print(`The failover pair of ${names} is there already. Nothing was changed.`);

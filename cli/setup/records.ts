@@ -1,6 +1,6 @@
 import { Route53Client } from '@aws-sdk/client-route-53';
 import { getLayout, printNote, printText } from '../../client/layout.ts';
-import { listAddressTypes, listRecordNames } from '../../core/aws/alias.ts';
+import { listNeededTypes, listRecordNames } from '../../core/aws/alias.ts';
 import { filterRecordSetsByName, ROUTE_53_REGION, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { splitByEntrance } from '../../core/base/config/entrances.ts';
 import { mayMove } from '../../core/base/mode.ts';
@@ -59,7 +59,7 @@ async function lacksPair(entrances: readonly StopTraffic[]): Promise<boolean> {
   for (const entrance of entrances) {
     const sets = (await readLiveSets(entrance)).map(summarizeRecordSet);
     const problems = listRecordNames(entrance).flatMap((name) =>
-      listAddressTypes(entrance).flatMap((type) =>
+      listNeededTypes(entrance, filterRecordSetsByName(name, sets)).flatMap((type) =>
         listFailoverPairProblems(
           entrance,
           filterRecordSetsByName(name, sets).filter((set) => set.type === type),

@@ -1,26 +1,42 @@
-import { listAddressTypes, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
+import { listNeededTypes, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
 import { isSameRecordSet, withRecordTarget } from '../../aws/record-moves.ts';
-import { formatRecordSet, type RecordSet, type RecordSetSummary, summarizeRecordSet } from '../../aws/record-sets.ts';
+import {
+  formatRecordSet,
+  isUserFacingSet,
+  type RecordSet,
+  type RecordSetSummary,
+  summarizeRecordSet,
+} from '../../aws/record-sets.ts';
 import type { RecordSetProblem } from '../record-set-problems.ts';
 import type { TrafficOf } from '../rules.ts';
 
 export type StopTraffic = TrafficOf<'stop'>;
 
+/** The TTL of an alias to a load balancer or an API, which no one can change. */
+const ALIAS_TTL_S = 60;
+
 /**
  * Returns the failover pairs that the strategy `stop` needs: one for each name and type of address. SECONDARY has no
- * health check, because Route 53 answers PRIMARY if both are unhealthy.
+ * health check, because Route 53 answers PRIMARY if both are unhealthy. A CNAME among `liveSets` stays one if its own
+ * TTL or `ttl_s` is shorter than an alias's.
  */
-export const buildFailoverPairSets = (traffic: StopTraffic, primaryCheckId: string): readonly RecordSet[] =>
-  listRecordNames(traffic).flatMap((Name) =>
-    listAddressTypes(traffic).flatMap((Type) => [
+export const buildFailoverPairSets = (
+  traffic: StopTraffic,
+  primaryCheckId: string,
+  liveSets: readonly RecordSet[] = [],
+): readonly RecordSet[] =>
+  listRecordNames(traffic).flatMap((Name) => {
+    const sets = liveSets.filter((set) => isUserFacingSet(set, Name));
+    const ttl_s = Math.min(traffic.ttl_s, ...sets.flatMap(({ TTL }) => TTL ?? []));
+    return listNeededTypes(traffic, ttl_s < ALIAS_TTL_S ? sets.map(summarizeRecordSet) : []).flatMap((Type) => [
       withRecordTarget(
         { Name, Type, SetIdentifier: 'home', Failover: 'PRIMARY', HealthCheckId: primaryCheckId },
         traffic.home,
-        traffic,
+        { ttl_s },
       ),
-      withRecordTarget({ Name, Type, SetIdentifier: 'standby', Failover: 'SECONDARY' }, traffic.standby, traffic),
-    ]),
-  );
+      withRecordTarget({ Name, Type, SetIdentifier: 'standby', Failover: 'SECONDARY' }, traffic.standby, { ttl_s }),
+    ]);
+  });
 
 export interface RecordChange {
   readonly Action: 'CREATE' | 'DELETE';

@@ -36,6 +36,13 @@ const PAIR = [
   toSet(STANDBY, { SetIdentifier: 'standby', Failover: 'SECONDARY' }),
 ];
 
+const toCname = ({ AliasTarget, ...set }: ReturnType<typeof toSet>) => ({
+  ...set,
+  Type: 'CNAME',
+  TTL: 10,
+  ResourceRecords: [{ Value: AliasTarget.DNSName }],
+});
+
 const buildApp = (name: string, traffic: object = {}, settings: object = {}) => ({
   mode: 'drill',
   home: 'us-east-1',
@@ -111,6 +118,7 @@ function open(applications: object, { sets = PLAIN, answers, yes = false }: Opti
     raise: async () => applyEdits(text, await planMode(context, 'move', ['shop'], toArn('ana'))).config,
     said: (): string => lines.join('\n'),
     left: (): string => [...context.left.values()].join('\n'),
+    listChanges: () => listInputs(calls, 'ChangeResourceRecordSets'),
     countChanges: (): number => listInputs(calls, 'ChangeResourceRecordSets').length,
   };
 }
@@ -194,6 +202,24 @@ describe('the live record', () => {
     expect(said()).toMatch(/Terraform or CloudFormation.*Type yes.*It undoes the change/s);
   });
 
+  test('a CNAME of 10 s becomes a pair of CNAMEs, from the mode drill on', async () => {
+    const sets = PLAIN.map(toCname);
+    const drilled = { shop: buildApp('shop', { routing: 'cname', ttl_s: 10 }) };
+    expect((await open(drilled, { sets, answers: [] }).raise()).applications['shop']?.traffic).toMatchObject({
+      strategy: 'stop',
+      ttl_s: 10,
+    });
+    vi.restoreAllMocks();
+
+    const { context, listChanges, left } = open(MOVED, { sets, answers: ['yes'] });
+    await offerFailoverPairs(context);
+    const Changes = [...sets, ...PAIR.map(toCname)].map((set, index) => ({
+      Action: index === 0 ? 'DELETE' : 'CREATE',
+      ResourceRecordSet: { ...set, Name: expect.stringContaining('shop.example.com') },
+    }));
+    expect([listChanges(), left()]).toMatchObject([[{ ChangeBatch: { Changes } }], '']);
+  });
+
   test.each<[string, Options]>([
     ['--yes', { yes: true, answers: ['yes'] }],
     ['no terminal', {}],
@@ -228,6 +254,7 @@ describe('the live record', () => {
 
   test.each<[string, object, Options]>([
     ['the pair', MOVED, { sets: PAIR }],
+    ['a pair of CNAMEs', MOVED, { sets: PAIR.map(toCname) }],
     ['the mode drill', { shop: buildApp('shop', STOP) }, {}],
     ['records in the stack', { shop: buildApp('shop', { ...STOP, recordsInStack: true }, { mode: 'move' }) }, {}],
   ])('with %s, setup does not ask', async (_, applications, options) => {

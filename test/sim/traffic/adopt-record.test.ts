@@ -96,6 +96,22 @@ describe('replacement of a simple record with failover records', () => {
     expect(await failed_s()).toBeGreaterThan(0);
   });
 
+  test('a CNAME of 10 s becomes a pair of CNAMEs that follows the flag, and no request fails meanwhile', async () => {
+    const { traffic, readSets, change, adopt, pass, failed_s, setFlag } = await beforeAdoption('1');
+    const cname = withRecordTarget({ Name: traffic.record, Type: 'CNAME', TTL: 10 }, traffic.home, traffic);
+    change(diffRecordSets(readSets(), [cname]));
+    await pass(120);
+    expect(await adopt()).toBe(0);
+    expect(readSets().map(({ Type, TTL, Failover }) => `${Type} ${TTL} ${Failover}`)).toEqual([
+      'CNAME 10 PRIMARY',
+      'CNAME 10 SECONDARY',
+    ]);
+    expect(await failed_s()).toBe(0);
+    // The standby of this world serves no one.
+    setFlag();
+    expect(await failed_s()).toBeGreaterThan(0);
+  });
+
   test('each entrance gets a pair with its own targets, also after one whose zone is missing', async () => {
     const { traffic, adopt, lines } = await beforeAdoption('1', {}, withEntrances(2));
     const entrances = (traffic.entrances ?? []).map((one, index) =>

@@ -54,3 +54,16 @@ test.each(['shop/standby-is-active', 'shop/is it on?', 'läden/#1 100%'])(
     expect([pathname, parseFlagPath(pathname)]).toEqual([formatFlagPath(key), key]);
   },
 );
+
+test.each([
+  ['CNAME', 300, 10, 'CNAME 10'],
+  ['CNAME', 10, 60, 'CNAME 10'],
+  ['CNAME', 60, 60, 'A alias'],
+  ['A', 10, 10, 'A alias'],
+])('a live %s of %i s with a ttl_s of %i becomes a pair of: %s', (Type, TTL, ttl_s, wanted) => {
+  const short = { ...configured, ttl_s };
+  const live = { Name: short.record, Type, TTL, ResourceRecords: [{ Value: short.home.target }] };
+  const pair = buildFailoverPairSets(short, 'check', [live]);
+  expect(pair.map((set) => `${set.Type} ${set.TTL ?? 'alias'}`)).toEqual([wanted, wanted]);
+  expect(diffRecordSets(pair, buildFailoverPairSets(short, 'check', pair))).toEqual([]);
+});
