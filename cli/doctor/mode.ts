@@ -7,7 +7,7 @@ import { formatRaiseCommand } from '../../core/base/printed-commands.ts';
 export const formatRaisingNote = (name: string, app: ApplicationConfig): string | undefined =>
   getMode(app) === 'move'
     ? undefined
-    : `${name} has mode: ${getMode(app)}, so Muster cannot move it. Raising the mode cannot wait for an outage: it needs ${isRoutedByHand(app.traffic) ? 'another traffic strategy (docs/guides/names.md#from-manual-to-a-move), ' : ''}a deployment (${formatRaiseCommand(name)}), and IAM in us-east-1. Until then, keep the scripts of npx --no-install muster runbook ${name} at hand`;
+    : `${name} has mode: ${getMode(app)}, so Muster cannot move it. Raising the mode cannot wait for an outage: it needs ${isRoutedByHand(app.traffic) ? 'another traffic strategy (docs/guides/names.md#dns-elsewhere), ' : ''}a deployment (${formatRaiseCommand(name)}), and IAM in us-east-1. Until then, keep the scripts of npx --no-install muster runbook ${name} at hand`;
 
 const DELETION_TEXT = 'It may also delete a stale copy of the database, after a snapshot and a separate approval';
 

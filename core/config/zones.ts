@@ -1,7 +1,13 @@
 import { getRegionPartition } from '../base/config/regions.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
-import { findZoneRole, listZoneRoles, parseRoleAccount, ZONE_ROLE_GUIDE } from '../base/config/zone-roles.ts';
+import {
+  findZoneRole,
+  listZoneRoles,
+  parseRoleAccount,
+  toWriteRole,
+  ZONE_ROLE_GUIDE,
+} from '../base/config/zone-roles.ts';
 import { mayMove } from '../base/mode.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 
@@ -18,7 +24,7 @@ interface ZoneUse {
   readonly zoneRole: string | undefined;
 }
 
-/** Checks in which account each hosted zone is, and that Muster never has to write in another account's zone. */
+/** Checks in which account each hosted zone is, and that only a move of users writes in another account's zone. */
 export function checkZones(config: Config): readonly KeyProblem[] {
   const entries = Object.entries(config.applications);
   const uses = entries.flatMap(([appName, app]) => listZoneUses(appName, app, config));
@@ -62,8 +68,8 @@ function findRoleFix({ app, account, hostedZoneId, zoneRole }: ZoneUse, uses: re
   const first = uses.find((use) => use.hostedZoneId === hostedZoneId && use.zoneRole !== undefined);
   if (first !== undefined && first.zoneRole !== zoneRole)
     return `make it the same as ${first.path.join('.')}.zoneRole: Muster reads the zone ${hostedZoneId} through one role`;
-  if (mayMove(app) && getTrafficRules(app.traffic).rewrittenNames.length > 0)
-    return `use the strategy stop, or a delegated subzone: Muster changes no record in another account (${SUBZONE_GUIDE})`;
+  if (mayMove(app) && getTrafficRules(app.traffic).rewrittenNames.length > 0 && /[^/]{65}$/.test(toWriteRole(zoneRole)))
+    return 'choose a name of at most 58 characters: the role that changes records adds -write to it, and IAM allows 64';
   return undefined;
 }
 
@@ -113,6 +119,6 @@ const checkNameSwitches = (
 ): readonly KeyProblem[] =>
   switches.flatMap((config, index) => {
     if (!('hostedZoneId' in config) || findForeignUse(config.hostedZoneId, account, uses) === undefined) return [];
-    const fix = `name a zone of the application's account: this one has a zoneRole, and Muster changes no record in another account (${SUBZONE_GUIDE})`;
+    const fix = `name a zone of the application's account: this one has a zoneRole, and a switch changes no record in another account (${SUBZONE_GUIDE})`;
     return { path: ['switches', index, 'hostedZoneId'], value: config.hostedZoneId, fix };
   });

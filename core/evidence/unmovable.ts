@@ -14,6 +14,7 @@ const CAUSES: Readonly<Partial<Record<FindingKind, UnmovableFinding['cause']>>> 
   'private-zone': 'outside-sets',
   'not-inverted': 'outside-sets',
   'not-calculated': 'outside-sets',
+  'zone-write': 'outside-sets',
 };
 
 export const listUnmovableFindings = (findings: readonly ReadinessFinding[]): readonly UnmovableFinding[] =>

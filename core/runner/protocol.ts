@@ -12,9 +12,9 @@ export interface StepInput {
   readonly poll?: true;
   /**
    * Marks a trial invocation, which only tests the function's access: to the ledger in the self-test, or to a flag's
-   * bucket if there is no operation.
+   * bucket or to a zone in another account if there is no operation.
    */
-  readonly trial?: { readonly bucket?: string };
+  readonly trial?: { readonly bucket?: string; readonly zone?: ZoneTrial };
   /** Only for the function `crashed`: the error that Step Functions caught after its retries. */
   readonly error?: { readonly Error: string; readonly Cause?: string };
 }
@@ -28,4 +28,10 @@ export interface StepResult {
   readonly status: 'done' | 'again' | 'ask' | 'stop';
   /** Whole seconds, at least 1; used with `again`. */
   readonly wait_s: number;
+}
+
+/** The entrance whose names a trial pretends to change. */
+export interface ZoneTrial {
+  readonly application: string;
+  readonly record: string;
 }

@@ -1,4 +1,5 @@
 import { listStackKinds } from '../../core/flows/deployed.ts';
+import { listForeignEntrances } from '../../core/traffic/record/rules.ts';
 import { buildArn, type DeploymentTarget, getFunctionArn, getMachineArn } from '../deployment-target.ts';
 import { type Grant, listApplications, scopeToModes } from './grant.ts';
 import { allowInvoke } from './muster-resources.ts';
@@ -12,7 +13,7 @@ const SIMULATE_GRANT: Grant = {
   wildcardReason: 'CloudFormation names the roles of the state machines, and task definitions name the execution roles',
 };
 
-/** The rights to simulate roles, and to invoke `switch-traffic` for a test write to the flag bucket. */
+/** The rights to simulate roles, and to invoke `switch-traffic` for a test write to the flag bucket or a zone. */
 export const allowCheckRights = (deployment: DeploymentTarget, machineKinds: readonly string[]): readonly Grant[] => [
   SIMULATE_GRANT,
   {
@@ -21,7 +22,8 @@ export const allowCheckRights = (deployment: DeploymentTarget, machineKinds: rea
     isReadOnly: true,
     resources: machineKinds.map((kind) => getMachineArn(deployment, kind)),
   },
-  ...(allowTrafficAccess(['tryWrite'])(scopeToModes(deployment, 'move')).length > 0
+  ...(allowTrafficAccess(['tryWrite'])(scopeToModes(deployment, 'move')).length > 0 ||
+  listApplications(scopeToModes(deployment, 'move')).some(({ traffic }) => listForeignEntrances(traffic).length > 0)
     ? allowInvoke(deployment, 'step-switch-traffic')
     : []),
 ];

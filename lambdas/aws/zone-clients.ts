@@ -1,7 +1,7 @@
 import { type HealthCheckConfig, Route53Client } from '@aws-sdk/client-route-53';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { findZoneRole, listHealthCheckRoles } from '../../core/base/config/zone-roles.ts';
+import { findZoneRole, listHealthCheckRoles, toWriteRole } from '../../core/base/config/zone-roles.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createClientConfig, type RetryPolicy } from '../base/clients.ts';
 import { isNotFoundError } from '../base/errors.ts';
@@ -16,6 +16,12 @@ function createClient(app: ApplicationConfig, zoneRole: string | undefined, retr
 /** Returns the client that reads one of the application's hosted zones, through its `zoneRole` if it has one. */
 export const createZoneReadClient = (app: ApplicationConfig, zoneId: string, retry: RetryPolicy): Route53Client =>
   createClient(app, findZoneRole(app.traffic, zoneId), retry);
+
+export function createZoneWriteClient(app: ApplicationConfig, zoneId: string, retry: RetryPolicy): Route53Client {
+  const zoneRole = findZoneRole(app.traffic, zoneId);
+  if (zoneRole === undefined) return createClient(app, undefined, retry);
+  return new Route53Client(createClientConfig(ROUTE_53_REGION, getZoneRoleOptions(toWriteRole(zoneRole), retry, true)));
+}
 
 /**
  * Reads a record set's health check, in the application's account or in that of a zone. Throws NoSuchHealthCheck only

@@ -4,8 +4,8 @@ import { NO_ZONE_ROLE_CODE, parseRoleAccount } from '../../core/base/config/zone
 /** STS gave no session of a zone's role. */
 export class ZoneRoleError extends Error {
   override readonly name = NO_ZONE_ROLE_CODE;
-  /** Makes `toCallFailure` see a refusal, so that no caller takes a silent STS for an outage of Route 53. */
-  readonly $metadata = { httpStatusCode: 400 };
+  /** For `toCallFailure`. A step repeats a call that failed, and asks people about one that was refused. */
+  readonly $metadata: { readonly httpStatusCode: number };
   readonly says: string;
   readonly why: 'denied' | 'silent';
   readonly what: string;
@@ -13,6 +13,7 @@ export class ZoneRoleError extends Error {
 
   constructor(why: ZoneRoleError['why'], what: string, fix: string, cause: unknown) {
     super(`${what}: ${fix}`, { cause });
+    this.$metadata = { httpStatusCode: why === 'silent' ? 503 : 400 };
     this.says = this.message;
     this.why = why;
     this.what = what;

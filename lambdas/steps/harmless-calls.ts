@@ -2,9 +2,11 @@ import { getFunctionRoleName } from '../../core/base/access.ts';
 import { getDeployedFunctionName } from '../../core/base/names.ts';
 import type { StepInput } from '../../core/runner/protocol.ts';
 import type { Permission } from '../../core/runner/step-definition.ts';
+import type { TrialResult } from '../../core/traffic/switch-trial.ts';
 import { toCallFailure } from '../base/errors.ts';
 import type { Dependencies } from '../ledger/dependencies.ts';
-import { type Refusal, writeSpareKey } from '../traffic/stop/spare-key.ts';
+import { tryZoneChange } from '../traffic/record/try-change.ts';
+import { writeSpareKey } from '../traffic/stop/spare-key.ts';
 
 /**
  * Tests permissions that IAM's policy simulator cannot evaluate, with real calls under the step's own role. All such
@@ -14,8 +16,9 @@ export async function makeHarmlessCalls(
   { operation, step, trial }: StepInput,
   permissions: readonly Permission[],
   { config, environment: { region }, ledger }: Dependencies,
-): Promise<{ readonly refusal?: Refusal }> {
+): Promise<TrialResult> {
   if (trial?.bucket !== undefined) return writeSpareKey(config, trial.bucket);
+  if (trial?.zone !== undefined) return tryZoneChange(config, trial.zone);
   const failAs =
     (action: string) =>
     (error: unknown): never => {

@@ -152,6 +152,7 @@ const READINGS: readonly Reading[] = [
   readsConfig('audit', /AWS was asked/),
   readsConfig('ledger', ASKS_STANDBY, 'verify'),
   readsConfig('adopt-record', /AWS was asked/, 'shop'),
+  readsConfig('zone-role', /has no zoneRole/),
   readsConfig('cost', ASKS_STANDBY),
   {
     command: 'status',

@@ -12,7 +12,10 @@ test.each(['observe', 'drill'])('the strategy manual is valid with the mode %s',
 });
 
 test.each([
-  [{ app: { mode: 'move' } }, /strategy: write `mode: observe` or `mode: drill`.*is move\. .*delegate a subzone/],
+  [
+    { app: { mode: 'move' } },
+    /strategy: write `mode: observe` or `mode: drill`.*is move\. .*zoneRole.*strategy: cloudflare/,
+  ],
   [{ app: { mode: undefined } }, /strategy: write `mode: observe`.*is move by default/],
   [{ app: { mode: undefined }, top: { mode: 'observe' } }, /^mode: .*application/],
   [{ app: { armed: { veto_s: 60, maxLoss_s: 60 } } }, /^[\w.]+armed: remove it: .*the strategy manual.*$/],

@@ -15,7 +15,7 @@ async function validate(file: string) {
   return { status, ...output };
 }
 
-test.each(['aurora', 'both', 'cloudfront', 'eks', 'replica', 'serverless'])(
+test.each(['aurora', 'both', 'cloudfront', 'dns-account', 'eks', 'replica', 'serverless'])(
   'validate reports no error or warning for the `%s` example',
   async (name) =>
     expect(await validate(`examples/configs/${name}.yaml`)).toMatchObject({ status: 0, errors: [], warnings: [] }),

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { parseRoleAccount, ZONE_SESSION_POLICY } from '../../core/base/config/zone-roles.ts';
-import { ZONE_ROLES_SID } from '../../infra/grants/zone-roles.ts';
+import { ZONE_ROLES_SID, ZONE_WRITE_ROLES_SID } from '../../infra/grants/zone-roles.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import {
   type Asked,
@@ -45,7 +45,10 @@ export function listDeniedCalls(
   const { muster } = templates;
   const roles = rolesOf(templates);
   const known = knownOf(muster);
-  const zoneRoles = roles('readiness').flatMap(({ Sid, Resource }) => (Sid === ZONE_ROLES_SID ? list(Resource) : []));
+  const listAssumed = (name: string, sid: string): readonly string[] =>
+    roles(name).flatMap(({ Sid, Resource }) => (Sid === sid ? list(Resource) : []));
+  const zoneRoles = listAssumed('readiness', ZONE_ROLES_SID);
+  const writeRoles = listAssumed('step-switch-traffic', ZONE_WRITE_ROLES_SID);
   const denied: string[] = [];
   for (const one of needed) {
     const asked = { ...one, resource: filledIn(one.resource, known) };
@@ -57,13 +60,17 @@ export function listDeniedCalls(
     const ownRole = (isEksDriver(one.by) ? undefined : muster.roleNameOf(`muster-${one.by}`)) ?? '';
     // No stack of Muster creates a zone's role. Its session policy decides, and the simulator's STS judges its trust.
     const { role } = one;
-    if (role && zoneRoles.some((arn) => parseRoleAccount(arn) === role.accountId && arn.endsWith(`/${role.name}`))) {
+    const isSessionOf = (arn: string): boolean =>
+      parseRoleAccount(arn) === role?.accountId && arn.endsWith(`/${role.name}`);
+    // test/sim/access/zone-write.test.ts compares these changes with the template for the zone's owner.
+    if (writeRoles.some(isSessionOf) && one.action === 'route53:ChangeResourceRecordSets') continue;
+    if (zoneRoles.some(isSessionOf)) {
       says(evaluate(JSON.parse(ZONE_SESSION_POLICY).Statement, asked), whoOf(one));
       continue;
     }
     const own = one.role === undefined || one.role.name === ownRole;
     says(own ? evaluate(roles(one.by, one.role?.accountId), asked) : REFUSED, whoOf(one));
-    if (one.action === 'sts:AssumeRole' && !zoneRoles.includes(asked.resource))
+    if (one.action === 'sts:AssumeRole' && ![...zoneRoles, ...writeRoles].includes(asked.resource))
       says(mayAssume(asked, ownRole, trusted), `trust in ${one.by}`);
   }
   return denied;

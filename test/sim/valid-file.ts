@@ -98,10 +98,10 @@ function armedIfPossible(app: unknown): object {
   return 'homeCheckId' in traffic && watch !== false ? { armed: { veto_s: 120, maxLoss_s: 600 } } : {};
 }
 
-/** Gives the zone to another account, if the stack Stop leaves its records alone. No other application may share it. */
+/** Gives the zone to another account, unless the stack Stop has its records. No other application may share it. */
 function inForeignZoneIfPossible(app: unknown): object {
-  const { traffic, drill } = app as { traffic: { recordsInStack?: boolean }; drill?: object };
-  if (traffic.recordsInStack !== false) return {};
+  const { traffic, drill } = app as { traffic: { strategy: string; recordsInStack?: boolean }; drill?: object };
+  if (traffic.strategy !== 'record' && traffic.recordsInStack !== false) return {};
   return { traffic: { ...traffic, zoneRole: ZONE_ROLE }, ...(drill && { drill: { ...drill, record: undefined } }) };
 }
 

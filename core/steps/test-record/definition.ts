@@ -19,7 +19,7 @@ export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
     !hasZone(traffic)
       ? describeUnneededStep(`the strategy ${traffic.strategy} changes no record`)
       : traffic.zoneRole !== undefined
-        ? describeUnneededStep('Muster changes no record in another account')
+        ? describeUnneededStep('a drill changes no record in another account')
         : drill?.record === undefined
           ? describeReadOnlyStep(plan.to, 'no name for it: write drill.record into muster.yaml')
           : describeReversibleStep(

@@ -1,6 +1,7 @@
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { servesBoth } from '../../base/config/serves.ts';
+import { listZoneRoles } from '../../base/config/zone-roles.ts';
 import { mayMove } from '../../base/mode.ts';
 import { formatRaiseCommand } from '../../base/printed-commands.ts';
 import { isSingleSet } from './rules.ts';
@@ -12,7 +13,9 @@ export const STOP_BY_HAND_FIX = 'use the strategy stop (docs/start/traffic.md)';
 
 /** Setup reaches no other account, and respects an accepted risk. */
 export const maySetupChangeStrategy = ({ account, traffic, readiness }: ApplicationConfig): boolean =>
-  account === undefined && !('zoneRole' in traffic) && !readiness?.leaveOut.some(({ check }) => check === 'needs-home');
+  account === undefined &&
+  listZoneRoles(traffic).length === 0 &&
+  !readiness?.leaveOut.some(({ check }) => check === 'needs-home');
 
 /** Returns the fix of a failing `needs-home`. */
 export const formatStopFix = (appName: string, app: ApplicationConfig): string =>

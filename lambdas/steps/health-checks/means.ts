@@ -7,6 +7,7 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { type CheckOutcome, type ReadAws, runCheckSafely } from '../../../core/checks/check.ts';
 import { ownRightsCheck } from '../../../core/checks/own-rights.ts';
+import { zoneWriteCheck } from '../../../core/traffic/record/zone-write-check.ts';
 import { flagEndpointCheck, flagWriteCheck } from '../../../core/traffic/stop/flag-checks.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { createClientConfig, type RetryPolicy } from '../../base/clients.ts';
@@ -23,6 +24,7 @@ const CHECKS = {
   'Muster’s rights': ownRightsCheck,
   'the flag’s endpoint': flagEndpointCheck,
   'the flag’s bucket': flagWriteCheck,
+  'the zone’s role': zoneWriteCheck,
 };
 
 /** An unanswered check is only a warning, because a promote does not need these answers from IAM or Route 53. */

@@ -1,16 +1,12 @@
 import { SPARE_FLAG_KEY } from '../../../core/aws/flag-path.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { mayMove } from '../../../core/base/mode.ts';
+import type { TrialResult } from '../../../core/traffic/switch-trial.ts';
 import { tryCall } from '../../base/errors.ts';
 import { deleteFlag, setFlag } from './flag.ts';
 
-export interface Refusal {
-  readonly action: string;
-  readonly text: string;
-}
-
 /** Tests write access to the flag's bucket by writing and deleting a spare key. Throws if S3 does not answer. */
-export async function writeSpareKey({ applications }: Config, bucket: string): Promise<{ readonly refusal?: Refusal }> {
+export async function writeSpareKey({ applications }: Config, bucket: string): Promise<TrialResult> {
   const users = Object.values(applications).flatMap((app) =>
     app.traffic.strategy === 'stop' && app.traffic.flag.bucket === bucket ? { app, key: app.traffic.flag.key } : [],
   );

@@ -2,6 +2,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { changeShop } from '../../rehearsal/scenarios/aws.ts';
 import { buildEntrances, withApiService, withEntrances } from '../../rehearsal/scenarios/entrances.ts';
 import { API_GATEWAYS } from '../../rehearsal/scenarios/routing.ts';
+import { withShortTtl } from '../../world/cname-pairs.ts';
 import type { SeedChanges } from '../../world/seed-changes.ts';
 import { withZoneRole } from '../../world/zone-role.ts';
 import { repeat } from '../draw/lots.ts';
@@ -37,15 +38,25 @@ export const ENTRANCE_SETTINGS = {
       value === 'omitted' ? changeShop(config, withApiService) : withEntrances(COUNTS[`${value}`] ?? 0)(config),
     seed: (value: unknown): SeedChanges => (value === 'omitted' ? OMITTED_NAME : {}),
   },
-  /** A central DNS account has the main entrance's zone. No application may then move by its records. */
+  /** A central DNS account has the main entrance's zone. */
   zoneRole: {
     values: [...repeat(4, () => false), true],
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_: unknown, { trafficDriver, foreignDns, neighbour }: Settings): boolean =>
+      (trafficDriver ?? foreignDns ?? neighbour) === undefined,
+    configure: withZoneRole,
+  },
+  /** The failover pairs consist of CNAME records with a short TTL. */
+  cnamePairs: {
+    values: [...repeat(5, () => false), true],
     isUnpaired: true,
     isDrawnLast: true,
     fits: (_: unknown, { traffic = 'stop', trafficDriver, foreignDns, neighbour }: Settings): boolean =>
       ['stop', 'stop-and-check', 'arc'].includes(`${traffic}`) &&
       (trafficDriver ?? foreignDns ?? neighbour) === undefined,
-    configure: withZoneRole,
+    configure: withShortTtl,
+    seed: (): SeedChanges => ({ cnamePairs: true }),
   },
   /** Two lookups can disagree after a record changes. With `rotating`, the load balancers also change their addresses. */
   lookups: {

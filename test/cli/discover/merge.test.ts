@@ -233,7 +233,7 @@ test.each([
     );
     expect(text).toMatch(/CHECK: .*they run in the ECS cluster all/);
     expect(open.join()).toContain(
-      'If another account or provider has it, see zoneRole and the strategy manual in docs/guides/names.md',
+      'Muster moves users in another account with zoneRole, and at Cloudflare with strategy: cloudflare',
     );
     expect((await write(parts, ['view'])).apps.use.services).toHaveLength(3);
   },

@@ -8,6 +8,7 @@ import { parseConfig } from '../../../core/config/parse.ts';
 type Raw = ReturnType<typeof parse>;
 type Change = (store: Raw, file: Raw) => unknown;
 const ROLE = 'arn:aws:iam::444455556666:role/read-zone';
+const LONG_ROLE = `arn:aws:iam::444455556666:role/${'r'.repeat(59)}`;
 
 function parseChanged(change: Change) {
   const file = parse(readFileSync('examples/configs/names.yaml', 'utf8'));
@@ -84,7 +85,11 @@ test.each<[string, Change, RegExp]>([
     (...args) => [addWiki({}, '222233334444'), inEntrance(1, { zoneRole: undefined })].map((change) => change(...args)),
     /lives in another.*names.md#a-zone/,
   ],
-  ['the strategy record', byRecord, /zoneRole: use the strategy stop, or a delegated subzone/],
+  [
+    'no room for -write',
+    (...args) => [byRecord, inEntrance(1, { zoneRole: LONG_ROLE })].map((change) => change(...args)),
+    /zoneRole: choose a name of at most 58/,
+  ],
   ['records in the stack', inTraffic({ recordsInStack: undefined }), /recordsInStack: write `recordsInStack: false`/],
   ['a test record', inTraffic({ zoneRole: ROLE }), /drill.record: remove it/],
   [
@@ -97,6 +102,8 @@ test.each<[string, Change, RegExp]>([
 });
 
 test.each<[string, Change]>([
+  ['the strategy record', byRecord],
+  ['a long name of a role that only reads', inEntrance(1, { zoneRole: LONG_ROLE })],
   ['an observed application with the strategy record', addWiki({ zoneRole: ROLE })],
   ['an application of a third account', addWiki({ zoneRole: ROLE }, '222233334444')],
   ['an application of the zone’s own account', addWiki({}, '444455556666')],

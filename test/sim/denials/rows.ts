@@ -51,6 +51,7 @@ const SHAPES = {
   'different versions': { versionsDiffer: true },
   'both regions': { traffic: 'latency', servesBoth: true },
   'both dials': { trafficDriver: 'accelerator', bothDials: true },
+  'zone of another account': { database: 'cluster', traffic: 'alias', zoneRole: true },
   isolation: { isolate: true, drillStarts: true },
 } as const satisfies Record<string, Setup>;
 
@@ -179,6 +180,7 @@ export const ROWS: readonly Row[] = [
   ...cross(['different versions'], ['detach', 'failback after a detach']),
   ...cross(['replica with jobs'], ['rescue from a failing home', 'failback with keep', 'reprotect', 'unfence']),
   ...cross(['functions with jobs'], ['live drill']),
+  ...cross(['zone of another account'], ['promote', 'failback']),
   ...cross(['isolation'], ['drill', 'live drill']),
   ...cross(['both regions', 'both dials'], ['take-out', 'put-back']),
 ];

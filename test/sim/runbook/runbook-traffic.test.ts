@@ -75,6 +75,15 @@ describe.runIf(hasCli)('traffic moves by the runbook scripts (run only where `aw
     expect(readSets()).toEqual(before);
   });
 
+  test('with `mode: observe`, the runbook scripts find a pair of CNAMEs, and use the flag', async () => {
+    const variant = getVariant('stop, with CNAMEs');
+    const observe = (config: Config): Config => changeShop(config, (shop) => ({ ...shop, mode: 'observe' }));
+    const { app, call, locateUsers, readSets } = await openScripts(variant, observe);
+    const before = readSets();
+    expect(await call('promote-dr.sh', 'check_traffic; route_to_standby')).toContain('the flag is there');
+    expect([await locateUsers(), readSets()]).toEqual([[app.standby], before]);
+  });
+
   test.each(['record', 'stop, without its pair'])(
     'each entrance moves to its own target and back with `%s`',
     async (strategy) => {
