@@ -1,11 +1,12 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { listStackFunctions, listStackKinds } from '../../core/flows/deployed.ts';
+import { listStackDrivers, listStackFunctions, listStackKinds } from '../../core/flows/deployed.ts';
 import { WEBHOOK_FUNCTION } from '../../core/flows/functions.ts';
 import { countRoles } from '../doctor/limits.ts';
 
 /** Returns the size of the main stack in a sentence. test/infra/observe-only.slow.test.ts compares it with templates. */
 export function formatStackSize({ deployment, applications }: Config): string {
-  const functions = [...listStackFunctions(deployment), ...(deployment.webhooks ? [WEBHOOK_FUNCTION] : [])];
+  const optional = [...listStackDrivers({ applications }), ...(deployment.webhooks ? [WEBHOOK_FUNCTION] : [])];
+  const functions = [...listStackFunctions(deployment), ...optional];
   const machineCount = listStackKinds(deployment).length;
   const hasExperimentRole = !deployment.observeOnly && Object.values(applications).some(({ drill }) => drill?.isolate);
   const roleCount = countRoles(functions, machineCount) + (hasExperimentRole ? 1 : 0);

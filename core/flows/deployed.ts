@@ -1,7 +1,8 @@
 import type { Config } from '../base/config/schema.ts';
+import { isAtCloudflare } from '../base/config/traffic-zone.ts';
 import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../base/kinds.ts';
 import type { OperationDefinition } from './definition.ts';
-import { type FunctionSpec, MAIN_FUNCTIONS } from './functions.ts';
+import { CLOUDFLARE_FUNCTIONS, type FunctionSpec, MAIN_FUNCTIONS } from './functions.ts';
 import { listSteps, OPERATION_DEFINITIONS } from './registry.ts';
 import { shortSelfTestOperation } from './self-test.ts';
 
@@ -39,3 +40,7 @@ export function listStackFunctions(settings: Settings): readonly FunctionSpec[] 
   const stepNames = listStackKinds(settings).flatMap((kind) => listSteps(kind).map(({ id }) => `step-${id}`));
   return MAIN_FUNCTIONS.filter(({ name, bundle }) => bundle !== 'step' || stepNames.includes(name));
 }
+
+/** Returns the drivers that the main stack has for these applications. */
+export const listStackDrivers = ({ applications }: Pick<Config, 'applications'>): readonly FunctionSpec[] =>
+  Object.values(applications).some(({ traffic }) => isAtCloudflare(traffic)) ? CLOUDFLARE_FUNCTIONS : [];

@@ -276,6 +276,14 @@ export const EKS_DRIVER_FUNCTION: FunctionSpec = {
   environment: {},
 };
 
+/** The driver of the strategy `cloudflare`. IAM cannot tell an `observe` from a `set`, so it is two functions. */
+export const CLOUDFLARE_FUNCTIONS: readonly FunctionSpec[] = ['observe', 'set'].map((verb) => ({
+  ...EKS_DRIVER_FUNCTION,
+  name: `cloudflare-${verb}`,
+  bundle: 'cloudflare',
+  environment: { MUSTER_DRIVER_VERB: verb },
+}));
+
 /** All functions, including those of the Stop and Eks stacks and the optional webhook receiver. */
 export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
   ...MAIN_FUNCTIONS,
@@ -283,6 +291,7 @@ export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
   AWAIT_HEALTH_CHECK_FUNCTION,
   WEBHOOK_FUNCTION,
   EKS_DRIVER_FUNCTION,
+  ...CLOUDFLARE_FUNCTIONS,
 ];
 
 /** The distinct bundles. Several functions may share one bundle. */

@@ -21,6 +21,7 @@ import { streamWorkersCheck } from '../jobs/checks/streams.ts';
 import { ACCELERATOR_CHECKS } from '../traffic/accelerator/checks.ts';
 import { ARC_CHECKS } from '../traffic/arc/checks.ts';
 import { checkerRegionsCheck } from '../traffic/checker-regions-check.ts';
+import { cloudflareCheck } from '../traffic/cloudflare/checks.ts';
 import { FUNCTION_TRAFFIC_CHECKS } from '../traffic/function/checks.ts';
 import { MANUAL_TRAFFIC_CHECKS } from '../traffic/manual/checks.ts';
 import { nameServersCheck } from '../traffic/name-servers-check.ts';
@@ -92,6 +93,7 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   record: RECORD_CHECKS,
   arc: ARC_CHECKS,
   accelerator: ACCELERATOR_CHECKS,
+  cloudflare: [cloudflareCheck],
   function: FUNCTION_TRAFFIC_CHECKS,
   manual: MANUAL_TRAFFIC_CHECKS,
 };

@@ -2,7 +2,7 @@ import { getHostToResolve, hasSharedAddresses, listRecordNames } from '../aws/al
 import { getMinHealthyCount, withMinimumAtDesired } from '../aws/capacity.ts';
 import { listFurtherEntrances, splitAppByEntrance } from '../base/config/entrances.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../base/config/schema.ts';
-import { hasTrafficDriver, hasZone, isRoutedByHand } from '../base/config/traffic-zone.ts';
+import { hasTrafficDriver, hasZone, isAtCloudflare, isRoutedByHand } from '../base/config/traffic-zone.ts';
 import { shellQuote } from '../base/shell.ts';
 import type { Side } from '../base/side.ts';
 import type { StepId } from '../base/step-rules.ts';
@@ -124,11 +124,12 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     const when = hasZone(app.traffic)
       ? `within ${app.traffic.ttl_s + 60} seconds`
       : 'after the record’s TTL, unless a proxy hides the target,';
-    const expectedResult = hasTrafficDriver(app.traffic)
-      ? driverResult
-      : `${when} ${formatDnsResult(app)}${furtherNames && ` Check the same for ${furtherNames}.`}`;
-    const proxyResults =
-      isRoutedByHand(app.traffic) && app.verify.regionHeader !== undefined ? [`Behind a proxy, ${driverResult}`] : [];
+    const isByHand = isRoutedByHand(app.traffic) || isAtCloudflare(app.traffic);
+    const expectedResult =
+      hasTrafficDriver(app.traffic) && !isByHand
+        ? driverResult
+        : `${when} ${formatDnsResult(app)}${furtherNames && ` Check the same for ${furtherNames}.`}`;
+    const proxyResults = isByHand && app.verify.regionHeader !== undefined ? [`Behind a proxy, ${driverResult}`] : [];
     const entranceResults = splitAppByEntrance(app)
       .slice(1)
       .flatMap((one) =>

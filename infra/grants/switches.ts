@@ -65,7 +65,13 @@ const allowSetTraffic = allowInvoke('SetTrafficSwitch', ['observe', 'set']);
  * The grants that driver-based traffic strategies do not need. They never move users before the database, so no
  * rollback needs `routeHome`.
  */
-const NO_OTHER_ACCESS = { readPin: null, readStatus: null, checkAhead: null, routeHome: null, pin: null } as const;
+export const NO_OTHER_ACCESS = {
+  readPin: null,
+  readStatus: null,
+  checkAhead: null,
+  routeHome: null,
+  pin: null,
+} as const;
 
 export const FUNCTION_TRAFFIC_GRANTS: TrafficGrants<FunctionTraffic> = {
   ...NO_OTHER_ACCESS,

@@ -19,7 +19,12 @@ export async function readWebhookSecrets({ region }: Environment): Promise<reado
   return (await readCachedSecret(region, WEBHOOK_SECRET_NAME, areBareSecrets)).split(/\s+/);
 }
 
-function readCachedSecret(region: string, id: string, isValid = isBareSecret, maxAge_ms?: number): Promise<string> {
+export function readCachedSecret(
+  region: string,
+  id: string,
+  isValid = isBareSecret,
+  maxAge_ms?: number,
+): Promise<string> {
   const cache = caches.get(id) ?? createSecretCache(id, () => Date.now(), isValid);
   caches.set(id, cache);
   return cache(async () => {

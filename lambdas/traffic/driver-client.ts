@@ -89,7 +89,8 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
       const observation = result.value;
       if (isAsPlanned(observation, move)) {
         const unhealthy = findUnhealthyRegion(observation, app.standby);
-        if (unhealthy === undefined) return DONE_SWITCH_STATE;
+        const detailSuffix = (observation.problems ?? []).map((problem) => `; ${problem}`).join('');
+        if (unhealthy === undefined) return { ...DONE_SWITCH_STATE, detailSuffix };
         const waitReason = formatUnhealthyTarget(app, await listGroupsAtFault(app, unhealthy));
         return { ...DONE_SWITCH_STATE, waitReason, isStalled: true };
       }

@@ -69,6 +69,7 @@ async function routeToStandby(stage: Stage): Promise<unknown> {
       return undefined;
     case 'function':
       return stage.world.switchStandIns.setLeadsTo(name, 'traffic', [standby]);
+    case 'cloudflare':
     case 'manual': {
       const { foreignNames } = stage.world.switchStandIns;
       foreignNames.set(traffic.record, { ...foreignNames.get(traffic.record), region: standby });

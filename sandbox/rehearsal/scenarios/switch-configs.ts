@@ -47,6 +47,12 @@ export const byTrafficFunction = (config: Config): Config =>
     withoutZone(shop, (shared) => ({ ...shared, strategy: 'function', function: buildFunctions(shop, 'traffic') })),
   );
 
+export const byCloudflare = (config: Config): Config =>
+  changeShop(config, (shop) => {
+    const zone = { zoneId: 'a'.repeat(32), tokenSecret: 'shop/cloudflare', ttl_s: 60 };
+    return withoutZone(shop, (shared) => ({ ...shared, ...zone, strategy: 'cloudflare' }));
+  });
+
 export const DATABASE_NAME: SwitchOf<'route53-name'> = {
   kind: 'route53-name',
   name: 'db',
