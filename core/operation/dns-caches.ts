@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { ApplicationConfig, TrafficConfig } from '../base/config/schema.ts';
-import { getTrafficTtl_s, hasZone } from '../base/config/traffic-zone.ts';
+import { getTrafficTtl_s } from '../base/config/traffic-zone.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
 
@@ -25,7 +25,7 @@ export function findLongestTtl_s({ notes, steps }: Operation, traffic: TrafficCo
 
 /** Returns how long to wait for resolvers' old answers. Without a move, only muster.yaml tells the records' TTL. */
 function getCacheTime_s({ traffic }: HasTraffic, move: Operation | undefined): number {
-  if (!hasZone(traffic)) return 0;
+  if (!('ttl_s' in traffic)) return 0;
   if (move === undefined) return Math.max(ALIAS_TTL_S, traffic.ttl_s);
 
   const lateSets = move.home.fenceActs.flatMap(({ change }) => change.sets ?? []);

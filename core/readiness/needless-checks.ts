@@ -58,22 +58,22 @@ export const NEEDLESS_CHECKS: {
   traffic: [
     {
       checks: ['health-check', 'flag-bucket', 'flag-endpoint'],
-      kinds: ['record', 'arc', 'accelerator', 'function', 'manual'],
+      kinds: ['record', 'arc', 'accelerator', 'cloudflare', 'function', 'manual'],
       why: 'Only `stop` has a flag.',
     },
     {
       checks: ['own-rights', 'routing'],
-      kinds: ['stop', 'record', 'arc', 'accelerator', 'function', 'manual'],
+      kinds: ['stop', 'record', 'arc', 'accelerator', 'cloudflare', 'function', 'manual'],
       why: 'Every application has these checks, and a strategy only adds to them.',
     },
     {
       checks: ['accelerated-recovery', 'needs-home'],
-      kinds: ['stop', 'arc', 'accelerator', 'manual'],
+      kinds: ['stop', 'arc', 'accelerator', 'cloudflare', 'manual'],
       why: 'Users move without Route 53’s API, and muster.yaml refuses an accelerator whose API is at home.',
     },
     {
       checks: ['record-sets', 'routing-controls', 'traffic-switch', 'public-names'],
-      kinds: ['stop', 'record', 'arc', 'accelerator', 'function', 'manual'],
+      kinds: ['stop', 'record', 'arc', 'accelerator', 'cloudflare', 'function', 'manual'],
       why: 'Each strategy has the one of these checks that reads its own switch.',
     },
     { checks: ['accelerated-recovery'], kinds: ['function'], why: 'Muster knows of no hosted zone.' },

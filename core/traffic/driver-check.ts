@@ -17,8 +17,9 @@ export function evaluateTrafficSwitch(
   observation: SwitchObservation,
   formatFix: (side: 'home' | 'standby') => string,
   warningHint = '',
+  findingFix?: string,
 ): readonly CheckOutcome[] {
-  const outcomes = toSwitchOutcomes('the traffic switch', observation);
+  const outcomes = toSwitchOutcomes('the traffic switch', observation, findingFix);
   const side = isIntendedInStandby === true ? 'standby' : 'home';
   const { leadsTo, problems = [] } = observation;
   // Doctor does not know the intended region, so it accepts a switch that routes to exactly one.

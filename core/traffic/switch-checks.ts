@@ -16,6 +16,12 @@ import { createSwitchObservationFormat } from '../drivers/answers.ts';
 import type { SwitchObservation, SwitchObserveEvent } from '../drivers/protocol.ts';
 import { formatLeadsTo } from '../drivers/switch-state.ts';
 
+/** What differs for a driver that Muster deploys. */
+interface OwnDriver {
+  readonly fix: string;
+  readonly fixIfMissing: string;
+}
+
 /**
  * Invokes a switch driver's `observe` in the standby, or rejects with `ReadError`. `key` is the driver's path in
  * muster.yaml.
@@ -25,17 +31,18 @@ export async function readFunctionSwitch(
   { application, observe, regions }: SwitchFunctions,
   name: string,
   key: string,
+  own?: OwnDriver,
 ): Promise<SwitchObservation> {
   const event: SwitchObserveEvent = { version: 1, do: 'observe', application, name, regions };
   const [, region] = regions;
   const answer = await readDriver(read, {
     functionName: observe,
-    event,
+    event: own ? { ...event, isCheck: true } : event,
     format: createSwitchObservationFormat(regions),
     region,
     ifMissing: {
       what: `the function ${observe} does not exist in ${region}`,
-      fix: `deploy it there, or correct ${key}.observe in muster.yaml`,
+      fix: own?.fixIfMissing ?? `deploy it there, or correct ${key}.observe in muster.yaml`,
     },
   });
   if (answer.ok) return answer.value;
@@ -46,7 +53,7 @@ export async function readFunctionSwitch(
     why,
     `switch ${name}`,
     detail,
-    `read its log: ${formatLogCommand(region, `/aws/lambda/${observe}`)}`,
+    own?.fix ?? `read its log: ${formatLogCommand(region, `/aws/lambda/${observe}`)}`,
     why === 'absent' ? { region } : undefined,
   );
 }
@@ -95,12 +102,16 @@ export async function checkSwitchFunctions(
 }
 
 /** Returns the driver's own findings, or a pass that says where the switch leads. */
-export function toSwitchOutcomes(subject: string, observation: SwitchObservation): CheckOutcome[] {
+export function toSwitchOutcomes(
+  subject: string,
+  observation: SwitchObservation,
+  fix = 'correct what its driver reports: docs/guides/drivers.md',
+): CheckOutcome[] {
   const { problems = [], warnings = [] } = observation;
   const toOutcome =
     (report: typeof fail) =>
     (text: string): CheckOutcome =>
-      report(`${subject} ${text}`, `${subject}: ${text}`, 'correct what its driver reports: docs/guides/drivers.md');
+      report(`${subject} ${text}`, `${subject}: ${text}`, fix);
   return [
     ...problems.map(toOutcome(fail)),
     ...warnings.map(toOutcome(warn)),

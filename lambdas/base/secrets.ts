@@ -27,8 +27,10 @@ export function readCachedSecret(
 ): Promise<string> {
   const cache = caches.get(id) ?? createSecretCache(id, () => Date.now(), isValid);
   caches.set(id, cache);
-  return cache(async () => {
-    const client = new SecretsManagerClient(createClientConfig(region, STANDARD_RETRY));
-    return (await client.send(new GetSecretValueCommand({ SecretId: id }))).SecretString ?? '';
-  }, maxAge_ms);
+  return cache(() => readSecret(region, id), maxAge_ms);
+}
+
+export async function readSecret(region: string, id: string): Promise<string> {
+  const client = new SecretsManagerClient(createClientConfig(region, STANDARD_RETRY));
+  return (await client.send(new GetSecretValueCommand({ SecretId: id }))).SecretString ?? '';
 }

@@ -1,13 +1,10 @@
 import * as v from 'valibot';
 import type { DriverError } from '../../core/drivers/answers.ts';
 import { fetchAndClose } from '../base/connections.ts';
-import { readCachedSecret } from '../base/secrets.ts';
 
-/** A zone at Cloudflare, and where its token is. */
 export interface Zone {
   readonly zoneId: string;
-  readonly tokenSecret: string;
-  readonly region: string;
+  readonly token: string;
 }
 
 /** Its text has only Muster's words and numbers. The text of another error, or of an answer, might quote the token. */
@@ -26,16 +23,20 @@ const CnameSchema = v.object({
   id: v.string(),
   name: v.string(),
   content: v.string(),
-  proxied: v.optional(v.boolean()),
+  proxied: v.optional(v.boolean(), false),
   ttl: v.number(),
 });
 export type Cname = v.InferOutput<typeof CnameSchema>;
 
-async function call<T>(zone: Zone, path: string, result: v.GenericSchema<unknown, T>, body?: object): Promise<T> {
-  const { zoneId, tokenSecret, region } = zone;
-  const token = await readCachedSecret(region, tokenSecret).catch(() => {
-    throw new CloudflareError('failing', `the secret ${tokenSecret} in ${region} cannot be read, or is not one token`);
-  });
+function toError(status: number, zoneId: string): CloudflareError {
+  const what = `Cloudflare answers HTTP ${status} for the zone ${zoneId}`;
+  if (status === 429)
+    return new CloudflareError('throttled', `${what}: the token’s rate limit is used up, for up to 5 minutes`, status);
+  if (status < 400 || status >= 500) return new CloudflareError('failing', what, status);
+  return new CloudflareError('refused', `${what}: the token must be valid, and have DNS Write for that zone`, status);
+}
+
+async function call<T>({ zoneId, token }: Zone, path: string, result: v.GenericSchema<unknown, T>, body?: object) {
   const response = await fetchAndClose(`https://api.cloudflare.com/client/v4/zones/${zoneId}/dns_records${path}`, {
     headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
     ...(body && { method: 'POST', body: JSON.stringify(body) }),
@@ -44,15 +45,13 @@ async function call<T>(zone: Zone, path: string, result: v.GenericSchema<unknown
   }).catch(() => {
     throw new CloudflareError('silent', 'Cloudflare’s API does not answer');
   });
-  const { status } = response;
+
   const answer = v.safeParse(v.object({ success: v.literal(true), result }), await response.json().catch(() => null));
-  if (answer.success) return answer.output.result as T;
-  const kind = status === 429 ? 'throttled' : status >= 400 && status < 500 ? 'refused' : 'failing';
-  const advice = kind === 'refused' ? `: check that id, and that the token in ${tokenSecret} has DNS Write for it` : '';
-  throw new CloudflareError(kind, `Cloudflare answers HTTP ${status} for the zone ${zoneId}${advice}`, status);
+  if (!answer.success) throw toError(response.status, zoneId);
+  return answer.output.result as T;
 }
 
-/** Makes one call for all names, because the 1,201st call in 5 minutes blocks the token's owner for 5 minutes. */
+/** Makes one call for all names. The page size is the largest that Cloudflare's schema allows. */
 export function listCnames(zone: Zone, [name = '', ...others]: readonly string[]): Promise<readonly Cname[]> {
   const filter = others.length === 0 ? `name.exact=${encodeURIComponent(name)}` : 'per_page=5000000';
   return call(zone, `?type=CNAME&${filter}`, v.array(CnameSchema));
@@ -62,17 +61,16 @@ export function listCnames(zone: Zone, [name = '', ...others]: readonly string[]
 export const patchCnames = (zone: Zone, patches: readonly Pick<Cname, 'id' | 'content'>[]): Promise<unknown> =>
   call(zone, '/batch', v.unknown(), { patches: patches.map((patch) => ({ ...patch, type: 'CNAME' })) });
 
-const RIGHT_VALID_MS = 10 * 60_000;
-const provedAt_ms = new Map<string, number>();
-
-/** Returns whether the token lacks the right to edit. An empty batch needs that right, and cannot undo a move. */
+/**
+ * Tries the right to edit with an empty batch, because a write of the current values could undo a move. Assumes that
+ * Cloudflare checks the right before the batch (docs/internals/aws-checks.md).
+ */
 export async function isEditDenied(zone: Zone): Promise<boolean> {
-  const key = JSON.stringify(zone);
-  if (Date.now() - (provedAt_ms.get(key) ?? 0) < RIGHT_VALID_MS) return false;
-  const status = await patchCnames(zone, []).then(
-    () => 200,
-    (error: CloudflareError) => error.status,
-  );
-  if (status === 200 || status === 400) provedAt_ms.set(key, Date.now());
-  return status === 401 || status === 403;
+  try {
+    await patchCnames(zone, []);
+    return false;
+  } catch (error) {
+    if (!(error instanceof CloudflareError) || error.kind !== 'refused') throw error;
+    return error.status !== 400;
+  }
 }

@@ -9,6 +9,8 @@ import { observeSwitchDriver, setDriver } from './invoke.ts';
  */
 export interface SwitchDriver {
   observe(clientOptions: ClientOptions): Promise<SwitchObserved>;
+  /** Like `observe`, but also tries the right to set the switch. */
+  check?(clientOptions: ClientOptions): Promise<SwitchObserved>;
   /** Resolves as soon as the change is accepted. */
   set(move: { readonly from: string; readonly to: string }, clientOptions: ClientOptions): Promise<void>;
 }

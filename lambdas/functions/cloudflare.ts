@@ -1,86 +1,85 @@
 import { listRecordNames } from '../../core/aws/alias.ts';
-import { listEntranceApps, splitByEntrance } from '../../core/base/config/entrances.ts';
+import { listEntranceApps, splitAppByEntrance } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { type CloudflareTraffic, isAtCloudflare } from '../../core/base/config/traffic-zone.ts';
 import { groupBy } from '../../core/base/group-by.ts';
-import { normalizeHostName } from '../../core/base/host-names.ts';
 import { mayMove } from '../../core/base/mode.ts';
-import { SIDES, type Side } from '../../core/base/side.ts';
-import type { SwitchAnswer, SwitchEvent } from '../../core/drivers/protocol.ts';
+import { SIDES } from '../../core/base/side.ts';
+import type { SwitchAnswer, SwitchEvent, SwitchSetEvent } from '../../core/drivers/protocol.ts';
 import { config } from '../base/config.ts';
-import { CloudflareError, type Cname, isEditDenied, listCnames, patchCnames } from '../drivers/cloudflare-api.ts';
+import { CloudflareError, isEditDenied, listCnames, patchCnames, type Zone } from '../drivers/cloudflare-api.ts';
+import { evaluateEntrance, type NameState } from '../drivers/cloudflare-names.ts';
+import { readToken } from '../drivers/cloudflare-token.ts';
 
-/** One name of muster.yaml. Without `side`, Muster must not or cannot change it. */
-interface NameState {
-  readonly entrance: CloudflareTraffic;
-  readonly id?: string;
-  readonly side?: Side;
-  readonly problem?: string;
-  readonly warning?: string;
+interface ZoneState extends Zone {
+  readonly names: readonly NameState[];
 }
 
-/** Cloudflare stores an automatic TTL as 1. */
-const AUTOMATIC_TTL_S = 300;
+const isRefusal = (error: unknown): error is CloudflareError =>
+  error instanceof CloudflareError && error.kind === 'refused';
+const refuse = (detail: string): SwitchAnswer => ({ error: { kind: 'refused', detail } });
 
-function evaluateName(name: string, entrance: CloudflareTraffic, records: readonly Cname[]): NameState {
-  const record = records.find((one) => normalizeHostName(one.name) === normalizeHostName(name));
-  const content = normalizeHostName(record?.content ?? '').replace(/^dualstack\./, '');
-  const side = SIDES.find((one) => normalizeHostName(entrance[one].target) === content);
-  if (record === undefined || side === undefined)
-    return { entrance, problem: `at Cloudflare, ${name} must be a CNAME to one of its two targets in muster.yaml` };
-  const ttl_s = record.ttl === 1 ? AUTOMATIC_TTL_S : record.ttl;
-  const warning = `${name} has a TTL of ${ttl_s} s, for which users wait in a move: set it to ${entrance.ttl_s} s`;
-  return { entrance, id: record.id, side, ...(!record.proxied && ttl_s > entrance.ttl_s && { warning }) };
+/** The main entrance's zone comes first. A further zone that refuses the token must not hold its move. */
+function readZones(app: ApplicationConfig, token: string): Promise<readonly ZoneState[]> {
+  const byZone = groupBy(splitAppByEntrance(app), ({ traffic }) => (traffic as CloudflareTraffic).zoneId);
+  return Promise.all(
+    [...byZone].map(async ([zoneId, entrances], index) => {
+      const wanted = entrances.flatMap(({ traffic }) => listRecordNames(traffic));
+      try {
+        const cnames = await listCnames({ zoneId, token }, wanted);
+        return { zoneId, token, names: entrances.flatMap((entrance) => evaluateEntrance(entrance, cnames)) };
+      } catch (error) {
+        if (index === 0 || !isRefusal(error)) throw error;
+        const problem = `Muster can neither read nor move ${wanted.join(', ')}. ${error.message}`;
+        return { zoneId, token, names: entrances.map((entrance) => ({ entrance, problem })) };
+      }
+    }),
+  );
 }
 
-/** Reads the names of one zone. A further zone that refuses the token must not hold the move of the main one. */
-async function readZone(app: ApplicationConfig, entrances: readonly CloudflareTraffic[]): Promise<NameState[]> {
-  const [entrance] = entrances as [CloudflareTraffic];
-  const isMain = entrance.record === app.traffic.record;
-  const { zoneId, tokenSecret } = entrance;
-  const zone = { zoneId, tokenSecret, region: app.standby };
-  try {
-    const names = entrances.flatMap(listRecordNames);
-    const [records, isDenied] = await Promise.all([listCnames(zone, names), mayMove(app) && isEditDenied(zone)]);
-    const states = entrances.flatMap((one) => listRecordNames(one).map((name) => evaluateName(name, one, records)));
-    if (!isDenied) return states;
-    const problem = `the token in ${tokenSecret} lacks DNS Write for the zone of ${entrance.record}`;
-    return isMain ? states.map((state) => ({ problem, ...state })) : [{ entrance, problem }];
-  } catch (error) {
-    if (isMain || !(error instanceof CloudflareError) || error.kind !== 'refused') throw error;
-    return [{ entrance, problem: `${entrance.record} cannot move: ${error.message}` }];
-  }
+const listSides = (names: readonly NameState[]): readonly (typeof SIDES)[number][] =>
+  SIDES.filter((side) => names.some(({ record }) => record?.side === side));
+
+const listTexts = (names: readonly NameState[], key: 'problem' | 'warning'): string[] => [
+  ...new Set(names.flatMap((name) => name[key] ?? [])),
+];
+
+/** Muster changes nothing while a name of the main entrance is not as muster.yaml says. */
+const isBlocked = (app: ApplicationConfig, names: readonly NameState[]): boolean =>
+  names.some(({ entrance, record }) => entrance.traffic.record === app.traffic.record && record === undefined);
+
+/** A check tries the right to edit. So does a move in which a further zone lags, to tell a refusal from a delay. */
+async function observe(app: ApplicationConfig, zones: readonly ZoneState[], isCheck: boolean): Promise<SwitchAnswer> {
+  const isSplit = listSides(zones.flatMap((zone) => zone.names)).length > 1;
+  const tried = zones.map(async (zone, index) => {
+    const isDue = mayMove(app) && listSides(zone.names).length > 0 && (isCheck || (isSplit && index > 0));
+    if (!isDue || !(await isEditDenied(zone))) return zone.names;
+    const problem = `Cloudflare refused an empty batch of changes in the zone ${zone.zoneId}, so Muster cannot move its names: give the token DNS Write`;
+    return zone.names.map((name) => (index === 0 ? { ...name, problem } : { entrance: name.entrance, problem }));
+  });
+
+  const names = (await Promise.all(tried)).flat();
+  const leadsTo = isBlocked(app, names) ? [] : listSides(names).map((side) => app[side]);
+  return { leadsTo, problems: listTexts(names, 'problem'), warnings: listTexts(names, 'warning') };
 }
 
-async function answer(event: SwitchEvent, app: ApplicationConfig, traffic: CloudflareTraffic): Promise<SwitchAnswer> {
-  const zones = [...groupBy(splitByEntrance(traffic), ({ zoneId }) => zoneId).values()];
-  const names = (await Promise.all(zones.map((entrances) => readZone(app, entrances)))).flat();
-  const problems = [...new Set(names.flatMap(({ problem }) => problem ?? []))];
-  const isBlocked = names.some(({ entrance, side }) => entrance.record === traffic.record && side === undefined);
-  if (event.do === 'observe') {
-    const sides = isBlocked ? [] : SIDES.filter((one) => names.some(({ side }) => side === one));
-    return {
-      leadsTo: sides.map((side) => app[side]),
-      problems,
-      warnings: names.flatMap(({ warning }) => warning ?? []),
-    };
-  }
-
+async function set(app: ApplicationConfig, zones: readonly ZoneState[], event: SwitchSetEvent): Promise<SwitchAnswer> {
   const to = SIDES.find((side) => app[side] === event.to);
-  if (to === undefined || isBlocked) return refuse(problems.join('; ') || `${event.to} is neither home nor standby`);
-  if (Date.now() > Date.parse(event.notAfter ?? '')) return { error: { kind: 'silent', detail: 'too late' } };
-  const moving = names.filter(({ side }) => side !== undefined && side !== to);
-  for (const [zoneId, states] of groupBy(moving, ({ entrance }) => entrance.zoneId)) {
-    const patches = states.map(({ id = '', entrance }) => ({ id, content: entrance[to].target }));
-    await patchCnames({ zoneId, tokenSecret: traffic.tokenSecret, region: app.standby }, patches).catch((error) => {
-      // `refused` promises that nothing has changed.
-      throw zoneId === moving[0]?.entrance.zoneId ? error : new CloudflareError('failing', error.message);
-    });
+  const allNames = zones.flatMap(({ names }) => names);
+  if (to === undefined) return refuse(`${event.to} is neither home nor the standby`);
+  if (isBlocked(app, allNames)) return refuse(listTexts(allNames, 'problem').join('; '));
+
+  for (const [index, zone] of zones.entries()) {
+    const patches = zone.names.flatMap(({ entrance, record }) =>
+      record === undefined || record.side === to ? [] : { id: record.id, content: entrance.traffic[to].target },
+    );
+    if (patches.length === 0) continue;
+    if (Date.now() > Date.parse(event.notAfter ?? '')) throw new CloudflareError('silent', 'Cloudflare is too slow');
+    // `refused` promises that nothing has changed. The next observation reports a further zone's refusal.
+    await patchCnames(zone, patches).catch((error) => (index > 0 && isRefusal(error)) || Promise.reject(error));
   }
   return {};
 }
-
-const refuse = (detail: string): SwitchAnswer => ({ error: { kind: 'refused', detail } });
 
 /** The only code that reads Cloudflare's token. It points the names of muster.yaml at their targets, and at nothing else. */
 export async function handler(event: SwitchEvent): Promise<SwitchAnswer> {
@@ -90,8 +89,13 @@ export async function handler(event: SwitchEvent): Promise<SwitchAnswer> {
   if (app === undefined || !isAtCloudflare(app.traffic)) return refuse('muster.yaml has no such name at Cloudflare');
   if (event.do !== 'observe' && !(process.env['MUSTER_DRIVER_VERB'] === event.do && mayMove(app)))
     return refuse('this function only observes');
-  return answer(event, app, app.traffic).catch((error: unknown) => {
+
+  try {
+    const isCheck = event.do === 'observe' && event.isCheck === true;
+    const zones = await readZones(app, await readToken(app.standby, app.traffic.tokenSecret, isCheck));
+    return await (event.do === 'observe' ? observe(app, zones, isCheck) : set(app, zones, event));
+  } catch (error) {
     if (!(error instanceof CloudflareError)) throw error;
     return { error: { kind: error.kind, detail: error.message } };
-  });
+  }
 }

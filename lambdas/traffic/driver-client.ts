@@ -133,7 +133,8 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
 export const createDriverCheck =
   (traffic: DriverTraffic, app: ApplicationConfig): SwitchCheck =>
   async () => {
-    const result = await tryCall(getTrafficDriver(traffic, app).observe(getSwitchStepOptions(app)));
+    const { observe, check = observe } = getTrafficDriver(traffic, app);
+    const result = await tryCall(check(getSwitchStepOptions(app)));
     if (!result.ok) {
       const why = `Muster cannot read the traffic switch (${result.failure.text})`;
       return result.failure.kind === 'refused' ? { why } : { why, isTransient: true };

@@ -5,6 +5,7 @@ import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { SIDES, type Side } from '../../../core/base/side.ts';
 import { ACCELERATOR_API_REGION } from '../../../core/drivers/accelerator.ts';
 import { recordsOf } from '../../rehearsal/led.ts';
+import { pointNamesByHand } from '../../world/cloudflare.ts';
 import { getComputeKind } from '../../world/kinds/compute.ts';
 import { getDatabaseKind, type MoveByHand } from '../../world/kinds/databases.ts';
 import { upsertByHand } from '../../world/kinds/traffic.ts';
@@ -70,6 +71,8 @@ async function routeToStandby(stage: Stage): Promise<unknown> {
     case 'function':
       return stage.world.switchStandIns.setLeadsTo(name, 'traffic', [standby]);
     case 'cloudflare':
+      pointNamesByHand(traffic, stage.world.switchStandIns.foreignNames, standby);
+      return stage.world.touch();
     case 'manual': {
       const { foreignNames } = stage.world.switchStandIns;
       foreignNames.set(traffic.record, { ...foreignNames.get(traffic.record), region: standby });

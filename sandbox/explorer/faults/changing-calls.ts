@@ -11,7 +11,7 @@ const OWN_SERVICES = ['dynamodb', 'kms', 'sfn', 'sns', 'sts', 'cloudwatch'];
 const isOwn = ({ service, input }: FaultPoint): boolean =>
   OWN_SERVICES.includes(service) ||
   input['Bucket'] === 'muster-archive' ||
-  String(input['FunctionName']).startsWith('muster-');
+  /^muster-(?!cloudflare-)/.test(String(input['FunctionName']));
 
 export const changesTeamResource = (call: FaultPoint): boolean =>
   isMusters(call) && !isRead(call) && !isOwn(call) && !isTrialCall(call) && !isDriverObservation(call);

@@ -1,9 +1,11 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { isAtCloudflare } from '../../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../../core/base/side.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import { type ApiFault, failCalls } from '../../world/api-faults.ts';
 import { addIdleTargetGroup } from '../../world/idle-target-group.ts';
 import { parseInvocation } from '../../world/kinds/count-drivers.ts';
+import type { World } from '../../world/world.ts';
 import type { Trouble } from '../stage.ts';
 import { failApi } from './faults.ts';
 
@@ -14,7 +16,8 @@ const usesKubernetes = ({ services }: ApplicationConfig): boolean => services.so
 
 const HAS_DRIVER: Readonly<Record<Driver, (app: ApplicationConfig) => boolean>> = {
   count: ({ services }) => services.some(({ kind }) => kind === 'eks' || kind === 'function'),
-  switch: ({ traffic, switches = [] }) => [traffic, ...switches].some((part) => 'function' in part),
+  switch: ({ traffic, switches = [] }) =>
+    [traffic, ...switches].some((part) => 'function' in part || 'tokenSecret' in part),
 };
 
 /** Returns the sort of driver that a call invokes, if any. Only the event of a count names a region. */
@@ -48,6 +51,25 @@ const failAccelerator = (failure: Failure): Trouble => ({
   fits: ({ traffic }) => traffic.strategy === 'accelerator',
 });
 
+/** Cloudflare still answers DNS, and proxies users. */
+const failCloudflare = (begin: (world: World, zoneId: string) => () => void): Trouble => ({
+  fits: ({ traffic }) => isAtCloudflare(traffic),
+  hinders: ['routing'],
+  begin: ({ world, app: { config } }) => begin(world, isAtCloudflare(config.traffic) ? config.traffic.zoneId : ''),
+});
+
+const breakCloudflareApi = (fault: 'hang' | 'lose-answer'): Trouble =>
+  failCloudflare(({ network, cloudflare }) => {
+    network.faults.setHost(cloudflare.host, fault);
+    return () => network.faults.setHost(cloudflare.host, undefined);
+  });
+
+const revokeAtCloudflare = (right: 'write' | 'read'): Trouble =>
+  failCloudflare(({ cloudflare }, zoneId) => {
+    cloudflare.revoked.set(zoneId, right);
+    return () => void cloudflare.revoked.delete(zoneId);
+  });
+
 /** Faults of drivers, and of the APIs behind them. */
 export const DRIVER_FAULTS: Readonly<Record<string, Trouble>> = {
   'count-driver-silent': failDriver('count', { how: 'hang' }),
@@ -61,6 +83,11 @@ export const DRIVER_FAULTS: Readonly<Record<string, Trouble>> = {
     hinders: ['routing'],
     begin: ({ world, app }) => addIdleTargetGroup(world, app, app.config.standby),
   },
+  'cloudflare-silent': breakCloudflareApi('hang'),
+  'cloudflare-loses-answers': breakCloudflareApi('lose-answer'),
+  'cloudflare-refuses-changes': revokeAtCloudflare('write'),
+  'cloudflare-refuses-token': revokeAtCloudflare('read'),
+  'cloudflare-limit-used-up': failCloudflare(({ cloudflare }) => cloudflare.exhaust()),
   'accelerator-fails': failAccelerator({ how: '503' }),
   'accelerator-loses-answers': failAccelerator({ how: 'effect-then-hang', share: 0.5 }),
 };

@@ -296,7 +296,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   noRegionHeader: define({
     values: [false, true],
     isUnpaired: true,
-    fits: (_, { trafficDriver }) => trafficDriver === 'accelerator',
+    fits: (_, { trafficDriver }) => trafficDriver === 'accelerator' || trafficDriver === 'cloudflare',
     configure: withoutRegionHeader,
   }),
   /** `serves: both` behind an accelerator. */

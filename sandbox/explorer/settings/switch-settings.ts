@@ -1,12 +1,17 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import {
   byAccelerator,
+  byCloudflare,
   byTrafficFunction,
   withDatabaseName,
   withFunctionSwitch,
 } from '../../rehearsal/scenarios/switch-configs.ts';
+import { setProxied } from '../../world/cloudflare.ts';
+import type { World } from '../../world/world.ts';
 
 type Setup = Readonly<Record<string, unknown>>;
+
+const TRAFFIC_DRIVERS = { accelerator: byAccelerator, cloudflare: byCloudflare, function: byTrafficFunction };
 
 const repeatNone = (count: number): string[] => Array<string>(count).fill('none');
 
@@ -17,10 +22,17 @@ const repeatNone = (count: number): string[] => Array<string>(count).fill('none'
 export const SWITCH_SETTINGS = {
   /** Routes users with a switch driver instead of the default strategy `stop`. */
   trafficDriver: {
-    values: [...repeatNone(3), 'accelerator', 'function'],
+    values: [...repeatNone(4), ...Object.keys(TRAFFIC_DRIVERS)],
     fits: (_: unknown, { traffic, group, neighbour }: Setup) => (traffic ?? group ?? neighbour) === undefined,
-    configure: (config: Config, value: unknown) =>
-      (value === 'accelerator' ? byAccelerator : byTrafficFunction)(config),
+    configure: (config: Config, value: unknown) => TRAFFIC_DRIVERS[value as keyof typeof TRAFFIC_DRIVERS](config),
+  },
+  /** Cloudflare's proxy hides the records' targets. */
+  proxied: {
+    values: [false, true],
+    isUnpaired: true as const,
+    fits: (_: unknown, { trafficDriver, foreignDns }: Setup) =>
+      trafficDriver === 'cloudflare' && foreignDns === undefined,
+    prepare: (world: World) => setProxied(world, true),
   },
   switches: {
     values: [...repeatNone(30), 'name', 'function'],

@@ -52,6 +52,7 @@ const SHAPES = {
   'both regions': { traffic: 'latency', servesBoth: true },
   'both dials': { trafficDriver: 'accelerator', bothDials: true },
   'zone of another account': { database: 'cluster', traffic: 'alias', zoneRole: true },
+  Cloudflare: { ...TABLE, database: 'cluster', trafficDriver: 'cloudflare', proxied: true },
   isolation: { isolate: true, drillStarts: true },
 } as const satisfies Record<string, Setup>;
 
@@ -181,6 +182,7 @@ export const ROWS: readonly Row[] = [
   ...cross(['replica with jobs'], ['rescue from a failing home', 'failback with keep', 'reprotect', 'unfence']),
   ...cross(['functions with jobs'], ['live drill']),
   ...cross(['zone of another account'], ['promote', 'failback']),
+  ...cross(['Cloudflare'], ['promote', 'rescue', 'failback']),
   ...cross(['isolation'], ['drill', 'live drill']),
   ...cross(['both regions', 'both dials'], ['take-out', 'put-back']),
 ];

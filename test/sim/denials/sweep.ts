@@ -108,10 +108,10 @@ export async function playSound(row: Row): Promise<Outcome & { readonly cells: R
 }
 
 /** Plays the move again. The denial ends only after people have given up, and a late call has met it too. */
-export const playCell = (row: Row, name: string): Promise<Outcome> =>
+export const playCell = (row: Row, name: string, denial = denyCalls(name)): Promise<Outcome> =>
   playRow(row, async (story, play) => {
     const wasDenied = (): boolean => story.diary.some(({ text }) => text === formatDenial(name));
-    const heal = await story.begin(`AWS denies ${name}`, denyCalls(name));
+    const heal = await story.begin(`AWS denies ${name}`, denial);
     await play();
     for (let minute = 0; minute < SETTLE_MINUTES && !wasDenied(); minute += 1) await story.wait(1);
     await story.wait(2);

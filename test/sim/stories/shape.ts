@@ -9,7 +9,7 @@ import { parseConfigOrThrow } from '../small-file.ts';
 export type ShapeWord =
   | ('aurora' | 'aurora-cluster' | 'replica' | 'no-db')
   | ('ecs' | 'asg' | 'eks' | 'fn' | 'lambda' | 'no-compute')
-  | ('stop' | 'record' | 'arc' | 'accelerator' | 'cdn')
+  | ('stop' | 'record' | 'arc' | 'accelerator' | 'cloudflare' | 'cdn')
   | ('both' | 'weighted' | 'geolocation' | 'failover')
   | ('armed' | 'name' | 'switch' | 'worker' | 'cold' | 'fence' | 'table' | 'no-write-url')
   | ('observe' | 'drill' | 'no-delete' | 'mapping' | 'one-region' | 'no-watch' | 'safe-stream')
@@ -55,7 +55,7 @@ const buildDriver = ({ name }: Shape, what: string): object => ({
   observe: `${name}-${what}-look`,
   set: `${name}-${what}-set`,
 });
-const hasZone = ({ has }: Shape): boolean => !has('accelerator') && !has('cdn');
+const hasZone = ({ has }: Shape): boolean => !has('accelerator') && !has('cloudflare') && !has('cdn');
 
 function buildDatabase(shape: Shape): unknown {
   const { name, has } = shape;
@@ -148,6 +148,7 @@ function buildStrategy(shape: Shape): object {
   const { name, nth, has } = shape;
   const buildId = (digit: number): string => `${digit}${nth}1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f`;
   if (has('cdn')) return { strategy: 'function', function: buildDriver(shape, 'cdn') };
+  if (has('cloudflare')) return { strategy: 'cloudflare', zoneId: 'a'.repeat(32), tokenSecret: 'dns/cloudflare' };
   if (has('accelerator')) {
     const listener = `arn:aws:globalaccelerator::${ACCOUNT}:accelerator/${buildId(8)}/listener/5a6b7c8d`;
     return {

@@ -1,76 +1,50 @@
 import { expect, test } from 'vitest';
-import { loadScenarioDeployment } from '../../../cli/artifacts.ts';
-import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
-import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
+import type { Operation } from '../../../core/operation/operation.ts';
 import { CLOUDFLARE_TOKENS } from '../../../sandbox/world/cloudflare.ts';
-import type { World } from '../../../sandbox/world/world.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
 import { listNeeds } from '../../infra/recorded-calls.ts';
-import { buildShape, type ShapeWord } from '../stories/shape.ts';
 import { type Story, tellStory } from '../stories/story.ts';
-import { listStreamEvents } from '../world.ts';
+import {
+  AWAY,
+  atCloudflare,
+  expectTokenUnseen,
+  FURTHER_ZONE,
+  listFindings,
+  listRegions,
+  MAIN_ZONE,
+  SECRET,
+  withProxy,
+} from './cloudflare-story.ts';
 
-const SECRET = 'shop/cloudflare';
+const AT_HOME = ['us-east-2 ok>us-east-2'];
 
-async function atCloudflare(words: ShapeWord[], { hasHeader = false, hasEntrance = false } = {}): Promise<Config> {
-  const change = (shop: ApplicationConfig): ApplicationConfig => {
-    const { record, home, standby } = shop.traffic;
-    const { regionHeader: _, ...verify } = shop.verify;
-    const toTarget = (region: string) => ({ target: `api-1.${region}.elb.amazonaws.com`, zoneId: 'Z1H1FL5HABSF5' });
-    const api = { record: 'api.example.org', names: [], ipv6: false, zoneId: 'b'.repeat(32) };
-    const entrances = [{ ...api, home: toTarget(shop.home), standby: toTarget(shop.standby) }];
-    const zone = { strategy: 'cloudflare', zoneId: 'a'.repeat(32), tokenSecret: SECRET, ttl_s: 60 } as const;
-    const traffic = { ...zone, record, names: ['www.example.com'], home, standby, ...(hasEntrance && { entrances }) };
-    return { ...shop, traffic, verify: hasHeader ? shop.verify : verify };
-  };
-  const scenario = { name: 'cloudflare', config: (config: Config) => changeShop(config, change) };
-  return (await loadScenarioDeployment(buildShape([...words, 'cdn']), scenario, 'direct')).config;
-}
-
-const NAMES = ['shop.example.com', 'www.example.com', 'api.example.org'];
-const withProxy = (isProxied: boolean) => ({
-  prepare: ({ switchStandIns, applications: [app] }: World) => {
-    for (const name of NAMES) switchStandIns.foreignNames.set(name, { region: app?.config.home ?? '', isProxied });
-  },
-});
-const listRegions = ({ world }: Story) => NAMES.map((name) => world.switchStandIns.foreignNames.get(name)?.region);
-
-async function listFindings({ world }: Story): Promise<readonly string[]> {
-  await world.lambda.invoke('us-west-2', 'muster-readiness', {});
-  const events = listStreamEvents(world, world.streams.ready('shop'));
-  const newest = events.findLast(({ type }) => type === 'readiness-changed');
-  const findings = newest?.type === 'readiness-changed' ? newest.data.state.findings : [];
-  return findings
-    .filter(({ verdict, checks }) => verdict !== 'warn' || checks.includes('traffic-switch'))
-    .map(({ verdict, what }) => `${verdict}: ${what}`);
-}
-
-function expectTokenUnseen(story: Story): void {
-  const { calls, lambda } = story.world;
-  const inputs = calls.filter(({ caller }) => caller.name.startsWith('muster-')).map(({ input }) => input);
-  expect(JSON.stringify([story.readSlack(), story.pages, lambda.logs, inputs])).not.toContain('the-token-with');
-  const readers = calls.filter(({ input }) => input['SecretId'] === SECRET).map(({ caller }) => caller.name);
-  expect(readers.filter((name) => !name.startsWith('muster-cloudflare-'))).toEqual([]);
+function measureSwitch_s(operation: Operation | undefined): number {
+  const { startedAt = '', endedAt = '' } = operation?.steps.get('switch-traffic') ?? {};
+  return (Date.parse(endedAt) - Date.parse(startedAt)) / 1000;
 }
 
 test('proxied names in two zones drill, leave a lost us-east-1, and return', async () => {
-  const config = await atCloudflare(['aurora', 'ecs', 'home=us-east-1'], { hasHeader: true, hasEntrance: true });
+  const config = atCloudflare(['aurora', 'ecs', 'home=us-east-1'], { hasEntrance: true });
   let needed: ReturnType<typeof listNeeds> = [];
   const tell = async (story: Story) => {
     expect(await listFindings(story)).toEqual([]);
-    expect((await story.run('drill shop'))?.ended?.why).not.toMatch(/FAILED/);
+    expect((await story.run('drill shop'))?.ended?.why).toContain('PASSED');
+
     story.setHomeServes(false);
     await story.wait(3);
     expect(story.pages).toEqual([expect.stringContaining('users of shop are not served')]);
-    expect((await story.run('promote shop'))?.ended?.outcome).toBe('succeeded');
-    expect([story.readUsers(), listRegions(story)]).toEqual([['us-west-2 ok>us-west-2'], NAMES.map(() => 'us-west-2')]);
+    const rescue = await story.run('promote shop');
+    expect([rescue?.ended?.outcome, story.readUsers(), listRegions(story)]).toEqual(['succeeded', AWAY, ['us-west-2']]);
+    expect(measureSwitch_s(rescue)).toBeLessThan(15);
+
     story.setHomeServes(true);
-    await story.wait(15);
+    await story.wait(7);
     expect((await story.run('failback shop'))?.ended?.outcome).toBe('succeeded');
-    expect([story.readUsers(), listRegions(story)]).toEqual([['us-east-1 ok>us-east-1'], NAMES.map(() => 'us-east-1')]);
+    expect([story.readUsers(), listRegions(story)]).toEqual([['us-east-1 ok>us-east-1'], ['us-east-1']]);
     expectTokenUnseen(story);
     needed = listNeeds(story.world.calls);
   };
+
   expect(await tellStory(config, tell, withProxy(true))).toEqual([]);
   await expectCallsAllowed({ config, needed });
 });
@@ -79,38 +53,119 @@ test.each([true, false])(
   'without a region header, a planned move goes there and back (proxied: %s)',
   async (isProxied) => {
     const tell = async (story: Story) => {
-      expect((await story.run('promote shop'))?.ended?.outcome).toBe('succeeded');
-      expect(story.readUsers()).toEqual(['us-west-2 ok>us-west-2']);
-      await story.wait(11);
+      const promote = await story.run('promote shop');
+      expect([promote?.ended?.outcome, story.readUsers()]).toEqual(['succeeded', AWAY]);
+      // Only time tells that the proxy has followed the record.
+      expect(story.readSlack().includes('may still use its old setting')).toBe(isProxied);
+      if (isProxied) expect(measureSwitch_s(promote)).toBeGreaterThan(60);
+
+      await story.wait(2);
       expect((await story.run('failback shop'))?.ended?.outcome).toBe('succeeded');
-      expect([story.readUsers(), story.pages]).toEqual([['us-east-2 ok>us-east-2'], []]);
+      expect([story.readUsers(), story.pages]).toEqual([AT_HOME, []]);
     };
-    expect(await tellStory(await atCloudflare(['aurora', 'ecs']), tell, withProxy(isProxied))).toEqual([]);
+    expect(await tellStory(atCloudflare(['aurora', 'ecs'], { hasHeader: false }), tell, withProxy(isProxied))).toEqual(
+      [],
+    );
   },
 );
 
-test('readiness names a wrong token, record and TTL, and a token that only reads holds a planned move', async () => {
-  await tellStory(await atCloudflare(['aurora', 'ecs']), async (story) => {
+test('a revoked right is NOT READY, fails a drill, and holds a planned move before the writer', async () => {
+  const broken = await tellStory(atCloudflare(['aurora', 'ecs']), async (story) => {
+    expect(await listFindings(story)).toEqual([]);
+    const restore = await story.begin('cloudflare-refuses-changes');
+    expect(await listFindings(story)).toEqual([
+      `fail: the traffic switch: Cloudflare refused an empty batch of changes in the zone ${MAIN_ZONE}, so Muster cannot move its names: give the token DNS Write`,
+    ]);
+    expect(await story.look('status shop')).toContain('NOT READY');
+    expect((await story.run('drill shop'))?.ended?.why).toContain('FAILED');
+
+    await story.ask('promote shop');
+    await story.attendUntil(({ steps }) => steps.get('preflight')?.status === 'paused');
+    await story.wait(0.2);
+    expect(story.readSlack()).toMatch(/could not follow the move.*give the token DNS Write/);
+    expect(story.readUsers()).toEqual(AT_HOME);
+
+    restore();
+    await story.people.attend('approve', 15);
+    expect(story.readUsers()).toEqual(AWAY);
+    expectTokenUnseen(story);
+  });
+  expect(broken).toEqual([]);
+});
+
+test('readiness names a wrong token, record, TTL and proxy', async () => {
+  const config = atCloudflare(['aurora', 'ecs', 'table', 'one-region'], { hasHeader: false });
+  await tellStory(config, async (story) => {
     const { services, switchStandIns } = story.world;
-    const changeRecord = (fields: object) =>
-      switchStandIns.foreignNames.set('www.example.com', { region: 'us-east-2', ...fields });
+    const expectFinding = async (pattern: RegExp) =>
+      expect(await listFindings(story)).toEqual([expect.stringMatching(pattern)]);
+    const changeRecord = (fields: object) => switchStandIns.foreignNames.set('www.example.com', fields);
+
     changeRecord({ ttl: 1 });
-    expect(await listFindings(story)).toEqual([expect.stringMatching(/^warn: .*TTL of 300 s/)]);
+    await expectFinding(/^fail: .*TTL of 300 s, but traffic.ttl_s is 60, so both regions could write/);
     changeRecord({ content: 'elsewhere.example.net' });
-    expect(await listFindings(story)).toEqual([expect.stringMatching(/^fail: .*www.example.com must be a CNAME/)]);
+    await expectFinding(/^fail: .*www.example.com must be a CNAME/);
+    changeRecord({ isProxied: true });
+    await expectFinding(/^fail: .*only some names of shop.example.com are proxied/);
     changeRecord({});
 
     services.secrets.rotate('us-west-2', SECRET, 'the-token-with-no-rights');
-    await story.wait(0.5);
-    expect(await listFindings(story)).toEqual([expect.stringMatching(/^fail: .*HTTP 403/)]);
-    services.secrets.rotate('us-west-2', SECRET, CLOUDFLARE_TOKENS.read);
-    await story.wait(11);
-    expect(await listFindings(story)).toEqual([expect.stringMatching(/^fail: .*lacks DNS Write/)]);
-    await story.ask('promote shop');
-    await story.attendUntil(({ steps }) => steps.has('preflight'));
-    await story.wait(2);
-    expect(story.readSlack()).toMatch(/could not follow the move.*lacks DNS Write/);
-    expect(story.readUsers()).toEqual(['us-east-2 ok>us-east-2']);
+    await expectFinding(/^fail: .*HTTP 403.*the token must be valid/);
+    services.secrets.rotate('us-west-2', SECRET, `Bearer ${CLOUDFLARE_TOKENS.write}`);
+    await expectFinding(/^fail: .*the secret dns\/cloudflare in us-west-2 must hold only the token/);
+    services.secrets.rotate('us-west-2', SECRET, JSON.stringify({ token: CLOUDFLARE_TOKENS.write }));
+    expect(await listFindings(story)).toEqual([]);
     expectTokenUnseen(story);
   });
 });
+
+test.each([
+  ['cloudflare-silent', /Muster cannot read the traffic switch/],
+  ['cloudflare-limit-used-up', /rate limit is used up/],
+])('a rescue waits for five minutes of %s, and then goes on by itself', async (fault, reason) => {
+  const tell = async (story: Story) => {
+    story.setHomeServes(false);
+    await story.wait(2);
+    await story.ask('promote shop');
+    await story.attendUntil(({ steps }) => steps.has('promote-database'));
+    const heal = await story.begin(fault);
+    await story.wait(5);
+    expect(story.findOpenOperation()?.steps.get('switch-traffic')).toMatchObject({ status: 'running' });
+    expect(story.readSlack()).toMatch(reason);
+    expect(listRegions(story)).toEqual(['us-east-2']);
+
+    heal();
+    await story.wait(1.5);
+    expect([story.listOperations().at(-1)?.ended?.outcome, story.readUsers()]).toEqual(['succeeded', AWAY]);
+    expectTokenUnseen(story);
+  };
+  expect(await tellStory(atCloudflare(['aurora', 'ecs']), tell, withProxy(true))).toEqual([]);
+});
+
+test.each(['read', 'write'] as const)(
+  'a further zone that refuses to %s does not hold the main name, and is not taken for moved',
+  async (right) => {
+    const tell = async (story: Story) => {
+      const { cloudflare } = story.world;
+      story.setHomeServes(false);
+      await story.begin('a zone refuses', {
+        hinders: ['routing'],
+        begin: () => {
+          cloudflare.revoked.set(FURTHER_ZONE, right);
+          return () => cloudflare.revoked.clear();
+        },
+      });
+      await story.wait(2);
+      await story.ask('promote shop');
+      await story.attendUntil(({ steps }) => steps.has('verify'));
+      await story.wait(4);
+
+      const { steps, ended } = story.listOperations().at(-1) ?? expect.unreachable();
+      expect([steps.get('switch-traffic')?.status, story.readUsers()]).toEqual(['done', AWAY]);
+      expect(steps.get('switch-traffic')?.detail).toContain(FURTHER_ZONE);
+      expect([ended, steps.get('verify')?.status]).toEqual([undefined, expect.stringMatching(/running|paused/)]);
+      expect(story.readSlack()).toContain('api.example.org');
+    };
+    expect(await tellStory(atCloudflare(['aurora', 'ecs'], { hasEntrance: true }), tell, withProxy(true))).toEqual([]);
+  },
+);
