@@ -1,6 +1,6 @@
 import { areDialsEqual, formatDials } from '../../core/aws/dials.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { DriverTraffic } from '../../core/base/config/traffic-zone.ts';
+import { type DriverTraffic, isAtCloudflare } from '../../core/base/config/traffic-zone.ts';
 import { isSameResource } from '../../core/base/resources.ts';
 import {
   findSwitchFault,
@@ -41,6 +41,9 @@ const createWaitingState = (waitReason: string): SwitchState => ({
   waitReason,
 });
 
+const formatReadFailure = (traffic: DriverTraffic, cause: string): string =>
+  `Muster cannot read ${isAtCloudflare(traffic) ? 'the records at Cloudflare' : 'the traffic switch'} (${cause})`;
+
 const TARGETS_TIMEOUT_MS = 3_000;
 
 /** Returns the target groups that make a region unhealthy, as far as its load balancers tell. */
@@ -80,7 +83,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
     observe: async (move, progress) => {
       const result = await tryCall(observeSwitch());
       if (!result.ok) {
-        const why = `Muster cannot read the traffic switch (${result.failure.text})`;
+        const why = formatReadFailure(traffic, result.failure.text);
         return result.failure.kind === 'refused'
           ? createBlockedSwitchState(`${why}: correct that`)
           : createWaitingState(why);
@@ -136,7 +139,7 @@ export const createDriverCheck =
     const { observe, check = observe } = getTrafficDriver(traffic, app);
     const result = await tryCall(check(getSwitchStepOptions(app)));
     if (!result.ok) {
-      const why = `Muster cannot read the traffic switch (${result.failure.text})`;
+      const why = formatReadFailure(traffic, result.failure.text);
       return result.failure.kind === 'refused' ? { why } : { why, isTransient: true };
     }
     const { problems = [] } = result.value;

@@ -76,7 +76,7 @@ test('a revoked right is NOT READY, fails a drill, and holds a planned move befo
     expect(await listFindings(story)).toEqual([
       `fail: the traffic switch: Cloudflare refused an empty batch of changes in the zone ${MAIN_ZONE}, so Muster cannot move its names: give the token DNS Write`,
     ]);
-    expect(await story.look('status shop')).toContain('NOT READY');
+    expect(await story.look('status shop')).toContain('NOT ready to promote');
     expect((await story.run('drill shop'))?.ended?.why).toContain('FAILED');
 
     await story.ask('promote shop');
@@ -120,8 +120,8 @@ test('readiness names a wrong token, record, TTL and proxy', async () => {
 });
 
 test.each([
-  ['cloudflare-silent', /Muster cannot read the traffic switch/],
-  ['cloudflare-limit-used-up', /rate limit is used up/],
+  ['cloudflare-silent', /Muster cannot read the records at Cloudflare\./],
+  ['cloudflare-limit-used-up', /Muster cannot read the records at Cloudflare \(HTTP 429\)/],
 ])('a rescue waits for five minutes of %s, and then goes on by itself', async (fault, reason) => {
   const tell = async (story: Story) => {
     story.setHomeServes(false);
@@ -164,7 +164,7 @@ test.each(['read', 'write'] as const)(
       expect([steps.get('switch-traffic')?.status, story.readUsers()]).toEqual(['done', AWAY]);
       expect(steps.get('switch-traffic')?.detail).toContain(FURTHER_ZONE);
       expect([ended, steps.get('verify')?.status]).toEqual([undefined, expect.stringMatching(/running|paused/)]);
-      expect(story.readSlack()).toContain('api.example.org');
+      expect(story.readSlack()).toMatch(/api.example.org.* If that lasts, point it at api-1.us-west-2/);
     };
     expect(await tellStory(atCloudflare(['aurora', 'ecs'], { hasEntrance: true }), tell, withProxy(true))).toEqual([]);
   },
