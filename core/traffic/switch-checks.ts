@@ -51,7 +51,8 @@ export async function readFunctionSwitch(
   const why = kind === 'silent' || kind === 'throttled' ? 'silent' : 'absent';
   throw new ReadError(
     why,
-    `switch ${name}`,
+    // A finding keeps its first text, so each cause needs an id of its own. A team's texts may differ at each run.
+    own && why === 'absent' ? `switch ${name} ${detail}` : `switch ${name}`,
     detail,
     own?.fix ?? `read its log: ${formatLogCommand(region, `/aws/lambda/${observe}`)}`,
     why === 'absent' ? { region } : undefined,

@@ -62,11 +62,11 @@ const OPEN_KEYS: Readonly<Record<string, readonly string[]>> = {
   ),
 };
 
-// Nothing in an account shows an application that only stands for a second database.
+// Nothing in an account shows an application that only stands for a second database, or records at Cloudflare.
 test.each(
   readdirSync('examples/configs')
     .map((file) => file.replace('.yaml', ''))
-    .filter((name) => name !== 'two-databases'),
+    .filter((name) => name !== 'two-databases' && name !== 'cloudflare'),
 )('discover drafts a configuration that matches the example %s from its account', async (example) => {
   // Discovery reads only the zones of its own account.
   const { config } = await openAccount(readExample(example, (text) => text.replace(/ +zoneRole:.*\n/, '')));
