@@ -346,8 +346,26 @@ function withAccelerator({ name, home, accountId }: Surroundings, app: Json): Js
   };
 }
 
+/** Moves the records of some applications to Cloudflare. */
+function withCloudflare(app: Json): Json {
+  const { traffic, drill, account } = app as unknown as ApplicationConfig;
+  if (traffic.strategy !== 'record' || traffic.ttl_s % 5 !== 2 || account !== undefined) return app;
+  return {
+    ...app,
+    ...(drill && { drill: { ...drill, record: undefined } }),
+    traffic: {
+      strategy: 'cloudflare',
+      zoneId: 'a'.repeat(32),
+      tokenSecret: 'dns/cloudflare',
+      record: traffic.record,
+      ttl_s: traffic.ttl_s,
+      ...both((side) => ({ target: traffic[side].target })),
+    },
+  };
+}
+
 export const validApplication = (of: Surroundings): fc.Arbitrary<Json> =>
   fc.oneof(
-    { arbitrary: fullApplication(of).map((app) => withAccelerator(of, app)), weight: 3 },
+    { arbitrary: fullApplication(of).map((app) => withCloudflare(withAccelerator(of, app))), weight: 3 },
     { arbitrary: shortApplication(of), weight: 1 },
   );

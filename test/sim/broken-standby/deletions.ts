@@ -235,6 +235,11 @@ export const OTHER_KEYS: Readonly<Record<string, readonly string[]>> = {
     'people.aws',
   ],
   'zone-role.test.ts takes it away': ['traffic.zoneRole', 'traffic.entrances.zoneRole'],
+  'only the deployed driver sees it, so cloudflare.test.ts takes it away': [
+    'traffic.entrances.zoneId',
+    'traffic.tokenSecret',
+    'traffic.zoneId',
+  ],
   'Muster creates it': ['drill.record', 'traffic.flag.key'],
   'it goes only with a resource that has a row': [
     'account.id',
