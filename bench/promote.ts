@@ -1,8 +1,10 @@
 import { loadConfigOrExample, loadScenarioDeployment } from '../cli/artifacts.ts';
+import type { Config } from '../core/base/config/schema.ts';
 import { firstServedWrite } from '../sandbox/application/user.ts';
 import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
 import type { RehearsalResult } from '../sandbox/rehearsal/result.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
+import { changeShop } from '../sandbox/rehearsal/scenarios/aws.ts';
 import { homeRegionLost } from '../sandbox/rehearsal/scenarios/basic.ts';
 import { trafficTravelsEarly } from '../sandbox/rehearsal/scenarios/early.ts';
 import { pageWhileMoving } from '../sandbox/rehearsal/scenarios/routing.ts';
@@ -13,6 +15,10 @@ import { quartiles } from './quartiles.ts';
 
 /** A scenario's name is part of its seed, so all variants have the same draws. */
 const asLostHome = (setUp: Scenario): Scenario => ({ ...setUp, ...homeRegionLost });
+
+/** Removes the example's `restartTasks: false`, so that the default's cost is measured. */
+const withDefaultRestart = (config: Config): Config =>
+  changeShop(config, (shop) => ({ ...shop, restartTasks: undefined }));
 
 /** How the example's tasks reach the writer, and whether the standby shows a page. */
 const VARIANTS = {
@@ -45,7 +51,7 @@ export async function comparePromotes(seeds: readonly string[]): Promise<readonl
 
 async function compare(variant: Variant, seed: string): Promise<PromoteRow> {
   const scenario = VARIANTS[variant];
-  const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
+  const loaded = await loadScenarioDeployment(withDefaultRestart(await loadConfigOrExample()), scenario, 'direct');
   const { world, result } = await rehearse({ ...loaded, scenario, seed });
   const vote = world.operation(result.operation ?? '')?.rounds[0]?.votes.at(-1);
   if (vote === undefined) throw new Error(`${variant}, seed ${seed}: the move was not approved`);

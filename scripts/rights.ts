@@ -97,7 +97,7 @@ export function rightsPage(): string {
     '',
     'With `traffic.entrances`, `scale-out`, `set-switches` and `restart-tasks` may describe load balancers and target groups',
     '(`SeeEntranceServices`). Whoever reads a zone may assume its `zoneRole` (`SeeZonesByRole`), and whoever changes it the role that writes (`ChangeZonesByRole`).',
-    'With `restartTasks`, `restart-tasks` may redeploy services, stop their tasks and read target health (`SeeReplacements`).',
+    'Where tasks restart (`restartTasks`), `restart-tasks` may redeploy services, stop their tasks and read target health (`SeeReplacements`).',
     '',
     'With `kind: eks`, a function may invoke `muster-eks-observe-<cluster>` where it would read ECS, and `muster-eks-set-<cluster>` where',
     'it would scale. Their role `muster-eks-<region>` has `eks:DescribeCluster` on the named clusters, its logs, and with `vpc` the rights',

@@ -8,6 +8,7 @@ import { mayScaleSide } from '../compute/eks/clusters.ts';
 import { listServicesOfKind } from '../compute/rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { listBuildProjects } from './build-projects.ts';
+import { restartsTasks } from './task-restart.ts';
 import { listTeamFunctions } from './team-functions.ts';
 
 export const findModeWarnings = (config: Config): readonly KeyProblem[] => [
@@ -56,8 +57,8 @@ function listResourceUses(app: ApplicationConfig): readonly ResourceUse[] {
       })),
       ...listServicesOfKind(app, 'ecs').map((service) => ({
         ...use(`the tasks of the ECS cluster ${service[side].cluster}`, app[side]),
-        isChanged: app.restartTasks,
-        remedy: 'remove restartTasks',
+        isChanged: restartsTasks(app),
+        remedy: 'write `restartTasks: false` in the one that moves',
       })),
       ...listServicesOfKind(app, 'eks').map((service) => ({
         ...use(`the driver of the EKS cluster ${service[side].cluster}`, app[side]),

@@ -1,3 +1,4 @@
+import { listFurtherEntrances } from '../base/config/entrances.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { getStandbyCheckId, servesBoth } from '../base/config/serves.ts';
 import { hasZone } from '../base/config/traffic-zone.ts';
@@ -14,6 +15,13 @@ export const checkServesBoth = ({ applications }: Config): readonly KeyProblem[]
       path: ['applications', name, ...problem.path],
     })),
   );
+
+/** Returns the key beside which the file would refuse `serves: both`, so that no fix advises it. */
+export function findServesBothObstacle(app: ApplicationConfig): string | undefined {
+  if (listFurtherEntrances(app.traffic).length > 0) return 'traffic.entrances';
+  const [obstacle] = listObstacles(app);
+  return obstacle && obstacle.path.join('.') + (typeof obstacle.value === 'object' ? '' : `: ${obstacle.value}`);
+}
 
 function checkStandbyCheck(
   name: string,

@@ -15,7 +15,6 @@ import { needsOwnDecision } from '../operation/groups/groups.ts';
 import { needsOwnFailback } from '../operation/groups/wave-stages.ts';
 import { findHomeRecovery } from '../operation/home-recovery.ts';
 import type { Operation } from '../operation/operation.ts';
-import { ROLLBACK_ADVICE } from '../plan/placement/rollback-advice.ts';
 import { isMoveFromHome, type Plan } from '../plan/plan.ts';
 import { getApprovedApp } from '../plan/terms.ts';
 import { areWritesUntried, pickAvailabilityWording } from '../plan/untried-writes.ts';
@@ -82,12 +81,13 @@ export function listRecoveryLines(members: readonly Operation[]): readonly strin
   return names.length === 0 ? [] : [`${label} ${formatList(names, shownCount)}.`];
 }
 
-/** Returns the advice to roll back once, with the names of the members that it concerns. */
+/** Returns each advice against a move once, with the names of the members that it concerns. */
 export function listRollbackLines(members: readonly Operation[]): readonly string[] {
-  const names = members
-    .filter((member) => listCurrentRollbackAdvice(withPendingPlan(member)).length > 0)
-    .map(({ application }) => application);
-  return names.length === 0 ? [] : [`${formatList(names, 3)}: ${ROLLBACK_ADVICE}`];
+  const namesByAdvice = new Map<string, string[]>();
+  for (const member of members)
+    for (const advice of listCurrentRollbackAdvice(withPendingPlan(member)))
+      namesByAdvice.set(advice, [...(namesByAdvice.get(advice) ?? []), member.application]);
+  return [...namesByAdvice].map(([advice, names]) => `${formatList(names, 3)}: ${advice}`);
 }
 
 export const formatOwnMoveAdvice = ({ application, kind }: Plan): string =>

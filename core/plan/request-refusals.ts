@@ -4,6 +4,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { mayMove } from '../base/mode.ts';
 import { refuse } from '../base/refusals.ts';
 import { err } from '../base/result.ts';
+import { findServesBothObstacle } from '../config/serves-both.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkOneWriter, isRescue } from './one-writer.ts';
 import type { Topology } from './placement/topology.ts';
@@ -33,8 +34,8 @@ export function withRequestRefusals(result: PlanResult, app: ApplicationConfig, 
   const sharedName = !isMoveFromHome(plan) || plan.drill?.isLive ? findSharedName(app, topology) : undefined;
   if (canWait && plan.oneRegion !== undefined && sharedName !== undefined) {
     const what = `a failback must stop ${app.standby} for ${plan.oneRegion.join(', ')}, but ${sharedName} would then send users to both regions, so some would keep getting errors`;
-    const fix =
-      'give each such table `writes: any-region`, or set up `serves: both` (docs/guides/both-regions.md). Both regions then write to it, which can lose updates';
+    const otherWay = findServesBothObstacle(app) ? '' : ', or set up `serves: both` (docs/guides/both-regions.md)';
+    const fix = `give each such table \`writes: any-region\`${otherWay}. Both regions then write to it, which can lose updates`;
     return err(refuse('unsafe-move', { what, fix }));
   }
 

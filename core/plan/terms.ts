@@ -3,6 +3,7 @@ import type { ApplicationConfig, ApprovalConfig, Config } from '../base/config/s
 import type { OperationKind } from '../base/kinds.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { listApprovers } from '../base/people.ts';
+import { restartsTasks } from '../config/task-restart.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { listResourceNeighbours, type ResourceNeighbour } from './neighbours.ts';
 
@@ -13,7 +14,9 @@ import { listResourceNeighbours, type ResourceNeighbour } from './neighbours.ts'
  */
 export interface Terms {
   /** The application as muster.yaml described it. Left out for the self-test, which has none. */
-  readonly app?: ApplicationConfig;
+  readonly app?: StoredApp;
+  /** Its tasks restart although muster.yaml has no `restartTasks`. `app` has false then, which was 0.14.0's default. */
+  readonly restartsByDefault?: true;
   /** Its services of the kind `lambda`. They are not in `app`, because 0.13.0 submits only a draft of that form. */
   readonly lambdaServices?: ApplicationConfig['services'];
   /** With those, the names of all services in the order of muster.yaml, on which a plan's hash depends. */
@@ -26,6 +29,10 @@ export interface Terms {
   /** Other applications that use the same resources. Left out if there are none. */
   readonly neighbours?: readonly ResourceNeighbour[];
 }
+
+type StoredApp = ApplicationConfig & { readonly restartTasks: boolean };
+
+export const toStoredApp = (app: ApplicationConfig): StoredApp => ({ ...app, restartTasks: app.restartTasks ?? false });
 
 interface Approver {
   readonly id: string;
@@ -56,9 +63,11 @@ export function createTerms(config: Config, kind: OperationKind, application: st
   const neighbours = listResourceNeighbours(config, application);
   const canDelete =
     KIND_TRAITS[kind].mayDeleteStaleDatabase && app !== undefined && getDatabaseRules(app).recreate !== null;
+  const services = app?.services.filter(({ kind }) => kind !== 'lambda') ?? [];
   const lambdaServices = app?.services.filter(({ kind }) => kind === 'lambda') ?? [];
   return {
-    ...(app && { app: { ...app, services: app.services.filter(({ kind }) => kind !== 'lambda') } }),
+    ...(app && { app: toStoredApp({ ...app, services }) }),
+    ...(app && app.restartTasks === undefined && restartsTasks(app) && { restartsByDefault: true }),
     ...(lambdaServices.length === 0
       ? {}
       : { lambdaServices, serviceOrder: app?.services.map(({ name }) => name) ?? [] }),
@@ -97,7 +106,8 @@ export const getApprovedAppOr = (fallbackApp: ApplicationConfig, holder: HasTerm
 
 /** Returns the application as it was approved. Undefined for the self-test, which has none. */
 export function getApprovedApp({ request }: HasTerms): ApplicationConfig | undefined {
-  const { app, lambdaServices, serviceOrder = [] } = request.terms;
+  const { app: stored, lambdaServices, restartsByDefault, serviceOrder = [] } = request.terms;
+  const app = stored && restartsByDefault ? { ...stored, restartTasks: undefined } : stored;
   if (app === undefined || lambdaServices === undefined) return app;
 
   const services = [...app.services, ...lambdaServices];

@@ -10,6 +10,7 @@ import { ECS_CHECKS } from '../compute/ecs/checks.ts';
 import { EKS_CHECKS } from '../compute/eks/checks.ts';
 import { FUNCTION_CHECKS } from '../compute/function/checks.ts';
 import { LAMBDA_CHECKS } from '../compute/lambda/checks.ts';
+import { describeUnrestartedPools } from '../config/task-restart.ts';
 import { AURORA_CHECKS } from '../data/aurora-global/checks.ts';
 import { doesSwitchoverNeedStop } from '../data/kinds.ts';
 import { REPLICA_CHECKS } from '../data/rds-replica/checks.ts';
@@ -30,6 +31,7 @@ import { regionHeaderCheck } from '../traffic/region-header-check.ts';
 import { STOP_CHECKS } from '../traffic/stop/checks.ts';
 import { acceptedFindingsCheck } from './checks/accepted-findings.ts';
 import { triggerAlarmsCheck, verificationAlarmsCheck } from './checks/alarms.ts';
+import { withAlternateDrains } from './checks/alternate-drains.ts';
 import { approversCheck } from './checks/approvers.ts';
 import { armedCheck } from './checks/armed.ts';
 import { auditLogsCheck } from './checks/audit-logs.ts';
@@ -117,7 +119,12 @@ const WORKLOAD_CHECKS = [
   databaseProxiesCheck,
 ];
 const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = {
-  ecs: [...ECS_CHECKS.map(withWriterSide), fileSystemsCheck, otherServicesCheck, ...WORKLOAD_CHECKS],
+  ecs: [
+    ...ECS_CHECKS.map(withAlternateDrains).map(withWriterSide),
+    fileSystemsCheck,
+    otherServicesCheck,
+    ...WORKLOAD_CHECKS,
+  ],
   ec2: [...EC2_CHECKS, ...WORKLOAD_CHECKS],
   eks: [...EKS_CHECKS, ...WORKLOAD_CHECKS],
   lambda: [...LAMBDA_CHECKS.map(withPlannedStop), ...WORKLOAD_CHECKS],
@@ -230,12 +237,15 @@ const GAPS = {
 };
 
 /** Returns the gaps of the application's kinds. They are listed under "Not checked", and change no verdict. */
-export const listGaps = ({ database, services, traffic }: ApplicationConfig): readonly Gap[] =>
-  [
-    ...new Set(services.map(({ kind }) => GAPS.service.get(kind))),
-    GAPS.database.get(database.kind),
-    GAPS.traffic.get(traffic.strategy),
+export function listGaps(app: ApplicationConfig): readonly Gap[] {
+  const pools = describeUnrestartedPools(app);
+  return [
+    pools === undefined ? undefined : { ids: ['global-cluster'] as const, text: pools },
+    ...new Set(app.services.map(({ kind }) => GAPS.service.get(kind))),
+    GAPS.database.get(app.database.kind),
+    GAPS.traffic.get(app.traffic.strategy),
   ].filter((gap) => gap !== undefined);
+}
 
 /** All checks by kind name. Rows are merged, because a kind of service and a traffic strategy may have the same name. */
 export const CHECKS_BY_KIND: ChecksByKind<string> = Object.fromEntries(

@@ -5,6 +5,7 @@ import { mayMove } from '../base/mode.ts';
 import { shellQuote } from '../base/shell.ts';
 import { getOtherSide, type Side } from '../base/side.ts';
 import { getComputeRules } from '../compute/kinds.ts';
+import { restartsTasks } from '../config/task-restart.ts';
 import { getDatabaseRunbook, hasDatabase } from '../data/kinds.ts';
 import { getTrafficRunbook } from '../traffic/kinds.ts';
 import { formatNeededPrograms } from './advice.ts';
@@ -105,9 +106,9 @@ function listSharedBashParts(config: Config, app: ApplicationConfig, to: Side): 
   const { script, gatewayScript = script, isPerEntrance } = getTrafficRunbook(app, to);
   const strategyScript = usesApiGateway(config) ? gatewayScript : script;
   const hasEntrances = listFurtherEntrances(app.traffic).length > 0;
-  const { listener, restartTasks, caches = [] } = app;
+  const { listener, caches = [] } = app;
   const finishMoveLines = [
-    ...(restartTasks ? getDatabaseRunbook(app).reconnectBash : []),
+    ...(restartsTasks(app) ? getDatabaseRunbook(app).reconnectBash : []),
     ...(listener === undefined ? [] : ['  [ "$TO" != "$STANDBY" ] || switch_listener']),
     ...caches.map(
       (cache) => `  promote_cache ${[cache.globalDatastore, cache.home, cache.standby].map(shellQuote).join(' ')}`,

@@ -17,6 +17,7 @@ import type { ApplicationStatus } from './data.ts';
 import { formatMissingRecords, formatRouting, formatStayAdvice, isOnlyOldDatabaseDown } from './headline.ts';
 import { formatBlockedJobs } from './jobs.ts';
 import {
+  findHomeMaintenance,
   getNamedObstacle,
   getOfferedMove,
   isAdoptionDue,
@@ -115,6 +116,7 @@ function listFaultsAtRest(status: ApplicationStatus): BoardFacts['faults'] {
     standby.rotation === 'failing' && `${standby.region} fails.`,
     idleStandby && escapeEntities(idleStandby),
     repairs && escapeEntities(repairs),
+    findHomeMaintenance(status),
     shortServices && `In ${standby.region}, ${formatList(shortServices, 3)}.`,
     !isRoutingPlain && formatRouting(status),
     !isAway && !mayUsersFail(users) && formatHomeFault(status),

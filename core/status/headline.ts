@@ -13,6 +13,7 @@ import { escapeEntities, formatBold, formatList, quoteText } from '../wording/bl
 import { capitalize, formatAge, formatSlackDateTime, formatSlackTime, getElapsed_s } from '../wording/text.ts';
 import { formatMovedByHand, formatRoutedNowhere } from './board/facts.ts';
 import {
+  findHomeMaintenance,
   getNamedObstacle,
   getNextMove,
   getOfferedMove,
@@ -188,7 +189,8 @@ function formatHomeState(status: StatusFacts): string | undefined {
         return undefined;
       if (users.alertSince !== undefined && home.parts.every(({ since }) => since === null)) return undefined;
       if (mayRollbackHelp(status)) return ROLLBACK_ADVICE;
-      return home.lacksRights ? `AWS denies Muster’s calls in ${home.region}.` : `Parts of ${home.region} fail.`;
+      if (home.lacksRights) return `AWS denies Muster’s calls in ${home.region}.`;
+      return findHomeMaintenance(status) ?? `Parts of ${home.region} fail.`;
     case 'healthy':
       return operation === null && !status.twoWriters && (isAway || (users.canWrite === 'all' && !users.isUnconfirmed))
         ? `${home.region} ${isAway ? 'answers' : 'is healthy'}.`

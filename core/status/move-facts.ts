@@ -3,7 +3,7 @@ import { shouldOfferDrill } from '../events/verdict.ts';
 import { canRebuildStandby } from '../flows/follow-ups.ts';
 import { chooseNextMove, isAtHome, type MoveFacts, type NextMove, pickByMove } from '../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
-import { doesOnlyApplicationFail } from '../plan/placement/rollback-advice.ts';
+import { doesOnlyApplicationFail, findMaintenanceAdvice } from '../plan/placement/rollback-advice.ts';
 import { isOutage } from '../plan/placement/users.ts';
 import { isMove } from '../plan/plan.ts';
 import type { ApplicationStatus, DrillsStatus } from './data.ts';
@@ -104,13 +104,19 @@ export function getOfferedMove(status: StatusFacts): NextMove {
   return getNextMove(isOutageAlerted(status) && !mayStay ? { ...status, home } : status);
 }
 
-/** Returns whether home's errors may come from a release. Once a move is approved, Muster itself may cause them. */
-export function mayRollbackHelp(status: StatusFacts): boolean {
+export const mayRollbackHelp = (status: StatusFacts): boolean =>
+  mayHomeFailByItself(status) && doesOnlyApplicationFail(status.home.parts);
+
+export const findHomeMaintenance = (status: StatusFacts): string | undefined =>
+  mayHomeFailByItself(status) ? findMaintenanceAdvice(status.home.parts) : undefined;
+
+/** Returns whether a release or maintenance may explain home's errors. Once a move is approved, Muster may cause them. */
+function mayHomeFailByItself(status: StatusFacts): boolean {
   const { fence, home, operation, repairs } = status;
   if (operation !== null && isMove(KIND_TRAITS[operation.kind].sides) && !operation.isUnapproved) return false;
   if (!isAtHome(findPlace(status)) || fence?.region === home.region) return false;
   if (status.database && status.database.writer !== home.region) return false;
-  return repairs === undefined && !home.isUnconfirmed && doesOnlyApplicationFail(home.parts);
+  return repairs === undefined && !home.isUnconfirmed;
 }
 
 export const isAdoptionDue = (status: StatusFacts): boolean =>

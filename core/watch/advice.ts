@@ -54,10 +54,10 @@ export function listAdviceLines(
 }
 
 /** Returns the advice to roll back. People need it most if no move is offered, as after a release to both regions. */
-export const listRollbackLines = (event: WatchUpdate): readonly string[] =>
-  event.isOnlyApplicationFailing && !isRecovery(event) && !event.isMovedByHand && !event.isDataDisputed
-    ? [ROLLBACK_ADVICE]
-    : [];
+export function listRollbackLines(event: WatchUpdate): readonly string[] {
+  const advice = event.isOnlyApplicationFailing ? ROLLBACK_ADVICE : event.maintenanceAdvice;
+  return advice !== undefined && !isRecovery(event) && !event.isMovedByHand && !event.isDataDisputed ? [advice] : [];
+}
 
 /** The next move in an alert's terms. `to` is the target of the move that is offered or prevented. */
 type AlertAdvice = { readonly to: string } & (

@@ -15,12 +15,14 @@ import {
   areProbesOnlyDenied,
   evaluateHomePart,
   evaluateHomeSamples,
+  findMaintenance,
   HOME_PARTS,
   type Probe,
+  showsMaintenance,
 } from '../plan/placement/home.ts';
 import { isMoveUnadopted } from '../plan/placement/moved-by-hand.ts';
 import { canReachWriter, isRegionLost, type Placement } from '../plan/placement/placement.ts';
-import { doesOnlyApplicationFail } from '../plan/placement/rollback-advice.ts';
+import { doesOnlyApplicationFail, findMaintenanceAdvice } from '../plan/placement/rollback-advice.ts';
 import { getPossibleUserAccess, WRITE_DOUBT_CODE } from '../plan/placement/user-access.ts';
 import {
   listRegionProbes,
@@ -184,14 +186,17 @@ function findApiOnlyObjection(
 }
 
 /** A single failed request counts, because the watch also reports a small share of failures if it lasts. */
-export function doesOnlyApplicationFailAtHome(placement: Placement, app: ApplicationConfig): boolean {
+export const doesOnlyApplicationFailAtHome = (placement: Placement, app: ApplicationConfig): boolean =>
+  doesOnlyApplicationFail(listHomeParts(placement, app));
+
+function listHomeParts(placement: Placement, app: ApplicationConfig) {
   // Home's database is then a replica, and a deployment may give the standby a password that its writer lacks.
-  if (placement.writer?.known && placement.writer.value.region !== app.home) return false;
+  if (placement.writer?.known && placement.writer.value.region !== app.home) return [];
 
   const probes = listRegionProbes(placement, app, app.home).map(
     (probe): Probe => (probe.checks && areChecksMixed(probe.checks) ? { ...probe, result: 'failing' } : probe),
   );
-  return doesOnlyApplicationFail(HOME_PARTS.map((part) => ({ part, verdict: evaluateHomePart(part, probes) })));
+  return HOME_PARTS.map((part) => ({ part, verdict: evaluateHomePart(part, probes), ...findMaintenance(probes) }));
 }
 
 /** Returns the failed and the healthy probes of a placement, in words. */
@@ -204,7 +209,8 @@ export function collectWatchEvidence(
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result, checks }: Probe): boolean => result === 'ok' && !(checks && areChecksMixed(checks));
-  const [failed, working] = [probes.filter((probe) => !isOk(probe)), probes.filter(isOk)];
+  const failed = probes.filter((probe) => !isOk(probe));
+  const working = probes.filter((probe) => isOk(probe) && !showsMaintenance(probe));
 
   const isAway = intendedRegion === app.standby;
   const failingRegion = isAway ? undefined : findFailingRegion(placement, app);
@@ -216,6 +222,7 @@ export function collectWatchEvidence(
   const repairs = describeRepairs(placement, app);
   const isOnlyApplicationFailing = !isAway && repairs === undefined && doesOnlyApplicationFailAtHome(placement, app);
   const writeAdvice = repairs ?? findWriteAdvice(placement, intendedRegion);
+  const maintenanceAdvice = isAway ? undefined : findMaintenanceAdvice(listHomeParts(placement, app));
   const hasFailedCheck =
     evaluateHomePart('frontDoor', probes) !== 'healthy' && findFailedChecks(placement, intendedRegion) !== undefined;
   const setBack = isAway ? describeSetBack(placement, app) : undefined;
@@ -226,6 +233,7 @@ export function collectWatchEvidence(
     ...(idleStandby && { idleStandby }),
     ...(hasFailedCheck && { hasFailedCheck }),
     ...(isOnlyApplicationFailing && { isOnlyApplicationFailing }),
+    ...(maintenanceAdvice && { maintenanceAdvice }),
     ...(areProbesOnlyDenied(probes) && { lacksRights: true }),
     ...(setBack && { setBack }),
     ...(writeAdvice && { writeAdvice }),
@@ -269,6 +277,8 @@ export interface WatchEvidence extends RecordObstacles {
   readonly hasFailedCheck?: true;
   /** Home answers with errors, and neither its database nor an API of AWS fails. Absent before ledger version 12. */
   readonly isOnlyApplicationFailing?: true;
+  /** Set instead of `isOnlyApplicationFailing` while RDS maintains home's database. */
+  readonly maintenanceAdvice?: string;
   /** Muster has moved the application to the standby. */
   readonly isAway?: true;
   /** The region that fails. Set only if both regions serve users. */

@@ -1,6 +1,7 @@
 import { listFurtherEntrances } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES } from '../../core/base/side.ts';
+import { restartsTasks } from '../../core/config/task-restart.ts';
 import { hasSwitches } from '../../core/drivers/switches.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantReadOnAllResources, listApplications } from './grant.ts';
@@ -9,7 +10,7 @@ import { type Grant, grantReadOnAllResources, listApplications } from './grant.t
 const WAITS_BY_FUNCTION: Readonly<Record<string, (app: ApplicationConfig) => boolean>> = {
   'step-scale-out': () => true,
   'step-set-switches': hasSwitches,
-  'step-restart-tasks': ({ restartTasks }) => restartTasks,
+  'step-restart-tasks': restartsTasks,
 };
 
 /** The right to see which entrance a service belongs to (lambdas/steps/entrance-services.ts). */

@@ -1,6 +1,8 @@
 import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { restartsTasks } from '../../core/config/task-restart.ts';
 import type { Operation } from '../../core/operation/operation.ts';
+import { isRestartAwaited } from '../../core/steps/restart-tasks/definition.ts';
 import type { Rds } from '../../simulator/aws/services/rds/rds.ts';
 import { firstAnswered } from '../../simulator/aws/services/route-53/answers.ts';
 import type { Application } from '../application/application.ts';
@@ -175,7 +177,7 @@ function lowerBound_s(
  */
 function replaced_s(world: World, app: ApplicationConfig, operation: Operation): number {
   const promotedAt = operation.steps.get('promote-database')?.endedAt;
-  if (!app.restartTasks || promotedAt === undefined) return 0;
+  if (!restartsTasks(app) || !isRestartAwaited(app, operation) || promotedAt === undefined) return 0;
   const took = app.services.map((service) => {
     if (service.kind !== 'ecs') return 0;
     const { cluster, service: name, targetGroupArn } = service.standby;

@@ -1,5 +1,6 @@
 import { START_WITHOUT_WRITER_FIX } from '../../aws/capacity.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { isRoutedByHand } from '../../base/config/traffic-zone.ts';
 import { mayDrill, mayMove } from '../../base/mode.ts';
 import type { DrillResults, StandbyHealth } from '../../events/standby-evidence.ts';
 import type { StoredReason } from '../../events/verdict.ts';
@@ -56,7 +57,8 @@ const lacksScaleOut = (app: ApplicationConfig): boolean =>
 /** Returns how to get a drill that can see the standby serve. */
 export function adviseDrill(app: ApplicationConfig, health?: StandbyHealth): Advice {
   const { drill, listener, verify } = app;
-  const practise = `practise a real move${mayMove(app) ? '' : ' once you have set mode: move'}`;
+  const how = isRoutedByHand(app.traffic) ? ' by hand' : ' once you have set mode: move';
+  const practise = `practise a real move${mayMove(app) ? '' : how}`;
   if (isServedOnlyByWorkers(app))
     return { fix: `${practise}, because only a move starts its workers (docs/guides/drills.md)` };
   if (health?.state === 'closed')

@@ -89,6 +89,3 @@ export const listFenceCalls = (services: readonly ServiceConfig[]): readonly str
 ];
 
 export const NO_SERVICES_REASON = 'the application has no services';
-
-export const canRestartService = (service: ServiceConfig): boolean =>
-  getComputeRules(service).callsByPurpose.restart.length > 0;

@@ -1,5 +1,5 @@
 import type { ClusterObserved } from '../../aws/topology.ts';
-import { mayWorkUnrepaired } from '../../data/database-state.ts';
+import { isUnderMaintenance, mayWorkUnrepaired } from '../../data/database-state.ts';
 import { areChecksMixed, type Checks, isCutShort } from '../health/checks.ts';
 import type { HealthAnswer } from '../health/health-answer.ts';
 
@@ -119,6 +119,13 @@ export function evaluateHomeProbes(probes: readonly Probe[]): HomeVerdict {
   return conclusiveProbes.length > 0 && conclusiveProbes.every(isHealthyProbe) ? 'healthy' : 'impaired';
 }
 
+export const showsMaintenance = ({ part, detail }: Probe): boolean => part === 'database' && isUnderMaintenance(detail);
+
+export function findMaintenance(probes: readonly Probe[]): Pick<HomePartObservation, 'maintenance'> {
+  const probe = probes.find(showsMaintenance);
+  return probe === undefined ? {} : { maintenance: probe.detail };
+}
+
 export const findAnsweringEntrance = (probes: readonly Probe[]): AnsweringEntrance | undefined =>
   probes.find(({ answeringEntrance }) => answeringEntrance)?.answeringEntrance;
 
@@ -198,6 +205,8 @@ export interface HomePartObservation {
   readonly isFenced?: true;
   /** True if some requests passed and others failed. */
   readonly isIntermittent?: true;
+  /** The database's status, if RDS is maintaining it. */
+  readonly maintenance?: string;
   /** When a check first found the fault (UTC, ISO 8601). Null if the part is healthy or unknown. */
   readonly since: string | null;
 }
@@ -271,6 +280,7 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
     says: formatPartProbes(part, samples),
     ...(isFenced ? { isFenced } : {}),
     ...(isIntermittent && { isIntermittent }),
+    ...findMaintenance(newestProbes),
     since: isPartUnhealthy ? (faultStart?.at ?? null) : null,
   };
 }

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { servesBoth } from '../../base/config/serves.ts';
 import { hasZone } from '../../base/config/traffic-zone.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
@@ -36,7 +37,8 @@ function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   const { home, listener, traffic } = app;
   // Users cannot move early while the API that moves them is lost with home.
   const canMoveEarly = hasZone(traffic) && !hasSwitches(app) && traffic.early && !needsTrafficApiIn(home, traffic);
-  if (!canMoveEarly || listener?.page === true) return undefined;
+  // `serves: both` allows no listener, and its standby's writes must reach the old writer.
+  if (!canMoveEarly || listener?.page === true || servesBoth(app)) return undefined;
   const staticPageAdvice = 'let the standby’s listener show a maintenance page (listener.page in muster.yaml)';
   return getDatabaseRules(app).findEarlyTrafficRemedy(staticPageAdvice, listener !== undefined);
 }

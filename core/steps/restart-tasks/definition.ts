@@ -1,8 +1,11 @@
-import type { ServiceConfig } from '../../base/config/schema.ts';
+import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
+import { canRestartService } from '../../compute/kinds.ts';
+import { restartsTasks } from '../../config/task-restart.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
-import { canRestartService, listComputeCalls } from '../../plan/capacity/capacity-calls.ts';
+import { listComputeCalls } from '../../plan/capacity/capacity-calls.ts';
+import type { PlanWithFacts } from '../../plan/plan.ts';
 import {
   describeReversibleStep,
   describeUnneededStep,
@@ -18,6 +21,14 @@ export function formatManualRestart(services: readonly ServiceConfig[]): string 
     : `Muster cannot restart ${names.join(', ')}: do it yourself after the promotion, or old database connections may hang`;
 }
 
+/**
+ * Returns whether traffic moves only after the restart. By default that holds while the old region can serve users
+ * through the new writer. Users who are down gain nothing by waiting, so the step then only starts the deployments.
+ */
+export const isRestartAwaited = (app: ApplicationConfig, { facts, plan }: PlanWithFacts): boolean =>
+  app.restartTasks !== undefined ||
+  (plan.database.method === 'switchover' && facts.verdict === 'healthy' && plan.oneRegion === undefined);
+
 export const restartTasks: StepDefinition<'restart-tasks'> = {
   ...STEP_DEFAULTS,
   ...STEP_RULES['restart-tasks'],
@@ -26,7 +37,7 @@ export const restartTasks: StepDefinition<'restart-tasks'> = {
   side: 'to',
   permissions: ['replace-tasks:to', 'restart-for-partners:to'],
   describe: (plan, app) => {
-    if (!app.restartTasks) return describeUnneededStep('switched off in muster.yaml (restartTasks)');
+    if (!restartsTasks(app)) return describeUnneededStep('switched off in muster.yaml (restartTasks)');
     if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return describeUnneededStep(NO_DATABASE_REASON);
     if (app.services.length === 0) return describeUnneededStep('the application has no services');
     const note = formatManualRestart(app.services) ?? 'only tasks older than the promotion';

@@ -45,4 +45,4 @@ export const listRestartedServices = (plan: Plan, { services }: ApplicationConfi
 
 /** Returns whether the target's tasks start only when their database takes writes, and not during its promotion. */
 export const shouldStartAfterPromotion = ({ restartTasks, verify }: ApplicationConfig): boolean =>
-  restartTasks || verify.needsWriter === true;
+  restartTasks === true || verify.needsWriter === true;

@@ -8,7 +8,7 @@ import {
   type ShortDrain,
   stopsBeforeMove,
 } from '../../../core/operation/fence/short-drain.ts';
-import { readDeregistrationDelay_s, setDeregistrationDelay } from '../../aws/targets.ts';
+import { readDeregistrationDelay_s, readTargetStates, setDeregistrationDelay } from '../../aws/targets.ts';
 import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
@@ -72,7 +72,12 @@ function findTargetGroup({ action, change }: StepChange<Action>, { app }: StepCo
 
 async function observeDefaultDrain(region: string, targetGroup: string, { app }: StepContext): Promise<ShortDrain[]> {
   const options = getBestEffortOptions(app, FENCE_CALL_TIMEOUT_MS);
-  const result = await tryCall(readDeregistrationDelay_s(region, options, targetGroup));
+  const [result, targets] = await Promise.all([
+    tryCall(readDeregistrationDelay_s(region, options, targetGroup)),
+    tryCall(readTargetStates(region, options, targetGroup)),
+  ]);
   if (!result.ok || result.value !== DEFAULT_DRAIN_S) return [];
+  // After a blue/green deployment, the tasks may be in a group that Muster has no right to change.
+  if (targets.ok && targets.value.length === 0) return [];
   return [{ kind: 'shorten-drain', targetGroup, region, before_s: result.value, delay_s: LAST_REQUEST_S }];
 }

@@ -53,6 +53,7 @@ export const PARTIAL_FAULTS: Readonly<Record<string, Trouble>> = {
     },
   },
   'home-database-reboots': showHomeStatus('rebooting'),
+  'home-database-upgrades': showHomeStatus('upgrading'),
   /** The hourly check falls into the outage, and records what it could not read. */
   'readiness-runs': { begin: ({ world }) => sampleLoad(world) },
   /** Each Slack call takes 5 to 20 s. Muster must still meet every rule, so `hinders` is empty. */

@@ -1,6 +1,6 @@
 import type { DeploymentConfiguration } from '@aws-sdk/client-ecs';
 import type { SeedChanges } from '../../world/seed-changes.ts';
-import { define, type Setting } from './define-setting.ts';
+import { define, inShop, oneIn, type Setting, type Setup } from './define-setting.ts';
 
 const shiftWeb = (web: DeploymentConfiguration): SeedChanges => ({
   blueGreen: ['web'],
@@ -30,7 +30,18 @@ export const WEB_DEPLOYMENTS = {
   external: { externalController: ['web'] },
 } as const satisfies Record<string, SeedChanges>;
 
+const runsOnEcs = ({ ec2, driver, noServices, lambda }: Setup): boolean =>
+  (ec2 ?? driver ?? noServices ?? lambda) === undefined;
+
 export const RESTART_SETTINGS: Readonly<Record<string, Setting>> = {
+  /** The file has no `restartTasks`, where the example has `false`. */
+  restartUnset: define({
+    values: oneIn(2),
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, { restartTasks }) => restartTasks === undefined,
+    configure: inShop(() => ({ restartTasks: undefined })),
+  }),
   webDeployment: define<keyof typeof WEB_DEPLOYMENTS>({
     values: [
       'rolling',
@@ -46,8 +57,19 @@ export const RESTART_SETTINGS: Readonly<Record<string, Setting>> = {
     ],
     isUnpaired: true,
     isDrawnLast: true,
-    fits: (_, { restartTasks, ec2, driver, noServices }) =>
-      restartTasks === true && (ec2 ?? driver ?? noServices) === undefined,
+    fits: (_, setup) => ('restartTasks' in setup || 'restartUnset' in setup) && runsOnEcs(setup),
     seed: (value) => WEB_DEPLOYMENTS[value],
+  }),
+  /** Only a rolling restart ends such connections in time, and only in a move's target. Only a test write shows them. */
+  poolsKeepReadOnly: define({
+    values: oneIn(2),
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, setup) =>
+      ('restartTasks' in setup || 'restartUnset' in setup) &&
+      runsOnEcs(setup) &&
+      setup['acceptedRisk'] !== 'test-write' &&
+      ['webDeployment', 'servesBoth', 'bothDials', 'mode'].every((key) => !(key in setup)),
+    seed: () => ({ poolsKeepReadOnly: true }),
   }),
 };

@@ -51,6 +51,16 @@ test.each([
   expect(/data: # CHECK.*\n.*name: carts/.test(text)).toBe(isListed);
 });
 
+test('a table whose replica is a resource of its own is drafted once', async () => {
+  const table: Part = ['aws_dynamodb_table', { region: HOME, name: 'carts' }];
+  const replica: Part = [
+    'aws_dynamodb_table_replica',
+    { region: STANDBY, global_table_arn: arn('dynamodb', HOME, 'table/carts') },
+  ];
+  const { text } = await draft(...app({}, { CARTS_TABLE: 'carts' }), table, replica);
+  expect(text.match(/name: carts/g)).toHaveLength(1);
+});
+
 test.each([
   ['BUCKET', 'files/hush', HOME, true],
   ['URL', 's3://files/hush', HOME, true],

@@ -66,7 +66,8 @@ test.each([
   expect(await initWithTerminal([...FLAGS, '--out', join(cli.folder, 'new.yaml')], terminal)).toBe(1);
   expect(asked.includes('global writer endpoint')).toBe(isAsked);
   const text = await readFile(join(cli.folder, 'new.yaml'), 'utf8');
-  expect(/writesThrough: global\n.*restartTasks: true/s.test(text)).toBe(isAsked);
+  expect(/writesThrough: global\n/.test(text)).toBe(isAsked);
+  expect(text).not.toContain('restartTasks');
 });
 
 test('the audit finds DocumentDB ready, and not ready once its standby is stopped', async () => {

@@ -37,7 +37,7 @@ describe('configuration defaults', () => {
 
   test('by default the standby is pre-warmed for an hour and tasks are not restarted', () => {
     const app = getShop();
-    expect(app).toMatchObject({ prewarm: true, prewarmKept_minutes: 60, restartTasks: false, workers: [] });
+    expect(app).toMatchObject({ prewarm: true, prewarmKept_minutes: 60, workers: [] });
     expect(app.listener).toBeUndefined();
   });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { areSameTerms, createTerms, getApprovedApp } from '../../../core/plan/terms.ts';
+import { areSameTerms, createTerms, getApprovedApp, toStoredApp } from '../../../core/plan/terms.ts';
 import { buildShape } from '../../sim/stories/shape.ts';
 import { getShop } from '../fixture.ts';
 
@@ -17,6 +17,6 @@ test('terms with their functions in `app` equal those that keep them apart, unle
   const terms = createTerms(config, 'promote', 'shop');
   const { lambdaServices: _services, serviceOrder: _order, ...withoutFunctions } = terms;
 
-  expect(areSameTerms({ ...withoutFunctions, app: getShop(config) }, terms)).toBe(true);
+  expect(areSameTerms({ ...withoutFunctions, app: toStoredApp(getShop(config)) }, terms)).toBe(true);
   expect(areSameTerms(withoutFunctions, terms)).toBe(false);
 });

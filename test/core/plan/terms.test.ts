@@ -8,7 +8,14 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import type { NewEvent } from '../../../core/events/events.ts';
 import { getCurrentRound, type Operation } from '../../../core/operation/operation.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { areSameTerms, createTerms, getApprovedApp, hashTerms, type Terms } from '../../../core/plan/terms.ts';
+import {
+  areSameTerms,
+  createTerms,
+  getApprovedApp,
+  hashTerms,
+  type Terms,
+  toStoredApp,
+} from '../../../core/plan/terms.ts';
 import { FAILOVER } from '../acts.ts';
 import {
   buildPlanAndFacts,
@@ -252,7 +259,11 @@ describe('the stored configuration of an operation', () => {
       id: `${'p'.repeat(28)}${index}`,
       slack: ['U0123456789', 'U1123456789'],
     }));
-    const large: Terms = { ...TERMS, app: { ...app, services, workers, verify: { ...app.verify, alarms } }, approvers };
+    const large: Terms = {
+      ...TERMS,
+      app: toStoredApp({ ...app, services, workers, verify: { ...app.verify, alarms } }),
+      approvers,
+    };
     expect(JSON.stringify(large).length).toBeLessThan(120_000);
     expect(JSON.stringify(TERMS).length).toBeLessThan(4_000);
   });

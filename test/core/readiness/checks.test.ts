@@ -122,12 +122,12 @@ test('every AWS action that readiness may call is used by a check', async () => 
     READINESS_CHECK_IDS.filter((id) => ![...NAMED_PART_CHECK_IDS, ...MEANS_CHECK_IDS].includes(id)).map(asked),
   );
   // The example has no Auto Scaling group (checks.ec2.test.ts). Its quota was raised once, and it moves by a flag (checks.verdicts.test.ts).
-  // It names no listener (test/sim/moves/controllers.test.ts).
+  // It names no listener (test/sim/moves/controllers.test.ts), and has no blue/green deployment.
   // test/sim/broken-standby/protections.test.ts lists the protections, and rotation.test.ts a secret's versions.
   // It has no rule that is off in the standby (checks/unlisted-rules.test.ts).
   const others = READINESS_READ_ACTIONS.filter(
     (action) =>
-      !/^autoscaling:|DefaultServiceQuota$|RoutingControlState$|HealthCheckStatus$|DescribeTags$|SetProtections$|SecretVersionIds$|TargetsByRule$/.test(
+      !/^autoscaling:|DefaultServiceQuota$|RoutingControlState$|HealthCheckStatus$|DescribeTags$|SetProtections$|SecretVersionIds$|TargetsByRule$|GroupAttributes$/.test(
         action,
       ),
   );

@@ -4,6 +4,7 @@ import { toCanonicalJson } from '../../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatDuration } from '../../../core/base/units.ts';
 import { EVENT_VERSION } from '../../../core/events/events.ts';
+import { toStoredApp } from '../../../core/plan/terms.ts';
 import type { OperationReport } from '../../../core/report/content.ts';
 import type { PastRunMetrics } from '../../../core/report/criteria.ts';
 import { renderReportHtml } from '../../../core/report/html.ts';
@@ -51,7 +52,7 @@ function reported(
   const { terms } = operation.request;
   const app = more.app ?? terms.app;
   return buildReport(
-    { ...operation, request: { ...operation.request, terms: { ...terms, ...(app && { app }) } } },
+    { ...operation, request: { ...operation.request, terms: { ...terms, ...(app && { app: toStoredApp(app) }) } } },
     history,
     TEAM_CONFIG,
     { findings, pastRuns: past },

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { planDrill } from '../../../core/plan/drill.ts';
+import { toStoredApp } from '../../../core/plan/terms.ts';
 import { loadDrillResults, readReadinessWithDrills } from '../../../lambdas/evidence/drill-results.ts';
 import {
   abortsOf,
@@ -41,7 +42,7 @@ const PASSED = [...start('pass'), health('pass'), smoke('pass'), operationEnded(
 const SMOKE_FAILED = failed(health('pass'), smoke('fail'));
 
 function createHistory(app: object = {}) {
-  const terms = { ...TERMS, app: { ...getShop(), listener: undefined, ...app } };
+  const terms = { ...TERMS, app: toStoredApp({ ...getShop(), listener: undefined, ...app }) };
   const ledger = createMemoryLedger({ now: () => timeAt(0) });
   let count = 0;
   function add(events: readonly TimedEvent[], kind: keyof typeof PLANS = 'drill', version = 9) {

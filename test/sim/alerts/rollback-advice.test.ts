@@ -64,6 +64,22 @@ test.each<[string, ShapeWord[], string[]]>([
   expect(broken).toEqual([]);
 });
 
+test.each<[string, ShapeWord[][], name: string]>([
+  ['a read replica', [['replica', 'ecs', 'record', 'fence']], 'shop'],
+  ['a group', [AURORA, AURORA], 'all'],
+])('every view names the database’s upgrade instead of advising a rollback: %s', async (_, shapes, name) => {
+  const broken = await tellStory(buildShape(...shapes), async (story) => {
+    const views = await readViews(story, ['home-database-upgrades', 'home-answers-503']);
+    const board = await story.look('status');
+    const dialog = await story.look(`promote ${name}`);
+    for (const [view, text] of Object.entries({ ...views, board, dialog })) {
+      expect(text, view).toMatch(/RDS shows the database as `?upgrading/);
+      expect(text, view).not.toMatch(/roll back first|Works:[^\n]*database shop/);
+    }
+  });
+  expect(broken).toEqual([]);
+});
+
 test('no view advises a rollback while the writer is in the standby, whose new tasks may be locked out', async () => {
   const broken = await tellStory(buildShape(AURORA), async (story) => {
     const views = await readViews(story, ['hand:switchover', 'broken-release']);

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { SIDES } from '../../../core/base/side.ts';
 import { findPlannedStop } from '../../../core/operation/planned-stop.ts';
+import { WEB_DEPLOYMENTS } from '../../../sandbox/explorer/settings/restart-settings.ts';
 import { readDeregistrationDelays } from '../../../sandbox/explorer/truth/deregistration-delays.ts';
 import { measureUserDowntime } from '../../../sandbox/rehearsal/user-downtime.ts';
+import { sampleLoad } from '../../../sandbox/world/capacity.ts';
 import { AT_HOME, getMove, IN_STANDBY, waitForOutcome, waitUntil } from '../exits/failing-call.ts';
 import { parseConfigOrThrow } from '../small-file.ts';
 import { buildShape, formatShape, type ShapeWord } from '../stories/shape.ts';
@@ -60,6 +62,28 @@ test.each<[string, readonly ShapeWord[], number]>([
   };
   expect(await tellStory(buildShape(words), tell, { changes: { drains: true, deregistrationDelay_s } })).toEqual([]);
 });
+
+test.each([
+  [300, true],
+  [30, false],
+])(
+  'with blue/green and a delay of %i s, Muster leaves the empty group alone, and warns: %s',
+  async (delay_s, isWarned) => {
+    const tell = async (story: Story): Promise<void> => {
+      sampleLoad(story.world);
+      await story.wait(1);
+      const readiness = await story.look('readiness shop');
+      expect(/are in shop-green, users of a planned move wait 5 minutes/.test(readiness)).toBe(isWarned);
+      if (!isWarned) return;
+
+      expect((await story.run('promote shop'))?.ended?.outcome).toBe('succeeded');
+      expect(listDrainCalls(story)).toEqual([]);
+      expect(story.readSlack()).not.toContain('shorten the deregistration delay');
+    };
+    const changes = { ...WEB_DEPLOYMENTS['blue-green'], drains: true, deregistrationDelay_s: delay_s };
+    expect(await tellStory(REPLICA, tell, { changes })).toEqual([]);
+  },
+);
 
 test('an abort during the stop restores the delay', async () => {
   const tell = async (story: Story): Promise<void> => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { refuse } from '../../../../core/base/refusals.ts';
 import { err, ok } from '../../../../core/base/result.ts';
 import type { PlanChoice } from '../../../../core/events/events.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
+import { createTerms, toStoredApp } from '../../../../core/plan/terms.ts';
 import { formatPlanPreview, formatPlanRefusal } from '../../../../core/slack/messages/plan.ts';
 import { buildPlanData } from '../../../../core/status/plan.ts';
 import { choicesOf, TEAM_CONFIG, type TopologyScene } from '../../messages-world.ts';
@@ -33,7 +33,7 @@ test('a plan shows every call, the other methods, its hash, and how to request i
 
 test('the plan preview names another application that shares an affected cache', () => {
   const caches = [{ globalDatastore: 'ldgnf-both', home: 'both-use1', standby: 'both-usw2' }];
-  const terms = { ...createTerms(TEAM_CONFIG, 'promote', 'shop'), app: { ...shop, caches } };
+  const terms = { ...createTerms(TEAM_CONFIG, 'promote', 'shop'), app: toStoredApp({ ...shop, caches }) };
   const told = (region?: string): string => {
     const neighbour = { application: 'blog', kind: 'Global Datastore' as const, name: 'ldgnf-both' };
     const neighbours = [{ ...neighbour, ...(region === undefined ? {} : { region }) }];
@@ -79,7 +79,7 @@ test.each([
 ])('the plan says what becomes of the deregistration delay in %s', (_, change, services, expected) => {
   const [choice] = choices(HEALTHY);
   const data = [{ kind: 'dynamodb-table', name: 'stock', writes: 'one-region' } as const];
-  const terms = { ...createTerms(TEAM_CONFIG, 'promote', 'shop'), app: { ...shop, data, services } };
+  const terms = { ...createTerms(TEAM_CONFIG, 'promote', 'shop'), app: toStoredApp({ ...shop, data, services }) };
   const text = formatPlanPreview([{ ...choice, plan: { ...choice.plan, ...change } }], AT, terms);
   expect([...SHORTENS, ...WAITS].filter((words) => text.includes(words))).toEqual(expected);
 });

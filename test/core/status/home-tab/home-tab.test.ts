@@ -7,6 +7,7 @@ import { MUSTER_IDENTITY } from '../../../../core/operation/armed.ts';
 import type { Operation } from '../../../../core/operation/operation.ts';
 import { NO_FINDINGS } from '../../../../core/plan/assessment/watch-findings.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
+import { toStoredApp } from '../../../../core/plan/terms.ts';
 import { REFRESH_HOME_ACTION, renderHomeView } from '../../../../core/status/home-tab/home-view.ts';
 import { buildOverview } from '../../../../core/status/home-tab/overview.ts';
 import type { Button } from '../../../../core/wording/block-kit.ts';
@@ -195,7 +196,7 @@ test.each<[string, PlacementScene, string]>([
 test('the Home tab shows an automatic failover’s start time instead of an approval count', () => {
   const streams = requestedPromote();
   const { request, ...rest } = streams.operation();
-  const terms = { ...request.terms, app: { ...getShop(), armed: { veto_s: 120, maxLoss_s: 60 } } };
+  const terms = { ...request.terms, app: toStoredApp({ ...getShop(), armed: { veto_s: 120, maxLoss_s: 60 } }) };
   const operation = { ...rest, request: { ...request, requester: MUSTER_IDENTITY, terms } };
   const shown = JSON.stringify(render([overviewOf('shop', {}, [operation])], 'bo', streams.now));
   expect(shown).toMatch(/Muster moves shop to us-west-2 at .*modal:decline.*by itself at \d\d:\d\d:\d\d UTC/);

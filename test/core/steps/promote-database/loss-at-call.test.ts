@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../../core/base/observed.ts';
 import type { FenceState } from '../../../../core/events/fence.ts';
+import { toStoredApp } from '../../../../core/plan/terms.ts';
 import { findWritesStoppedAt } from '../../../../core/steps/fence/writes-stopped.ts';
 import { findExcessLossAtCall } from '../../../../core/steps/promote-database/loss-at-call.ts';
 import { stepDone } from '../../../lambdas/steps/fixture.ts';
@@ -66,7 +67,7 @@ test('a replica’s lag of 0 proves nothing while home is silent', () => {
 test('stopped workers stay stopped only while the reconciler watches them', () => {
   const move = buildMove([FENCED, TRIED, seen('fenced', 200)]);
   const { terms } = move.request;
-  const request = { ...move.request, terms: { ...terms, app: { ...SHOP, workers: [{} as never] } } };
+  const request = { ...move.request, terms: { ...terms, app: toStoredApp({ ...SHOP, workers: [{} as never] }) } };
   const noReturn = { how: 'called', act: FAILOVER, at: timeAt(120) } as const;
 
   expect(findWritesStoppedAt({ ...move, request, noReturn })).toBe(timeAt(200));

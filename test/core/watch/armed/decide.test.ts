@@ -10,7 +10,7 @@ import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../../core/operation/
 import type { Operation } from '../../../../core/operation/operation.ts';
 import type { Placement } from '../../../../core/plan/placement/placement.ts';
 import type { PlanFacts } from '../../../../core/plan/plan.ts';
-import { createTerms } from '../../../../core/plan/terms.ts';
+import { createTerms, toStoredApp } from '../../../../core/plan/terms.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import { checkRecordSetsOfArmedApp } from '../../../../core/traffic/record/checks.ts';
 import {
@@ -331,7 +331,7 @@ describe('approval verification for an automatic failover', () => {
     ['on a person’s request', [...requestBy('dee'), ANNOUNCED], armedVote],
     [
       'of an application that is not armed',
-      [...requestBy(MUSTER_IDENTITY, PLANNED, { ...TERMS, app: getShop() }), ANNOUNCED],
+      [...requestBy(MUSTER_IDENTITY, PLANNED, { ...TERMS, app: toStoredApp(getShop()) }), ANNOUNCED],
       armedVote,
     ],
     ['for another plan', announced, castVote(MUSTER_IDENTITY, 'armed', 70, detach.plan)],
