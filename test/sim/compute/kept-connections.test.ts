@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { measureUserDowntime } from '../../../sandbox/rehearsal/user-downtime.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { buildShape, type ShapeWord } from '../stories/shape.ts';
@@ -16,7 +15,7 @@ const KEPT: SeedChanges = { poolsKeepReadOnly: true };
 const IN_STANDBY = ['us-west-2 ok>us-west-2'];
 
 const buildFile = (words: readonly ShapeWord[], restartTasks?: false): Config =>
-  changeShop(buildShape(words), (shop) => ({ ...shop, restartTasks }));
+  buildShape(restartTasks === false ? words : [...words, 'default-restart']);
 
 const getRestart = (story: Story) => story.listOperations().at(-1)?.steps.get('restart-tasks');
 

@@ -13,7 +13,7 @@ export type ShapeWord =
   | ('both' | 'weighted' | 'geolocation' | 'failover')
   | ('armed' | 'name' | 'switch' | 'worker' | 'cold' | 'fence' | 'table' | 'no-write-url')
   | ('observe' | 'drill' | 'no-delete' | 'mapping' | 'one-region' | 'no-watch' | 'safe-stream')
-  | ('any-region' | 'queue' | 'rule' | 'stop-by-hand')
+  | ('any-region' | 'queue' | 'rule' | 'stop-by-hand' | 'default-restart')
   | `${'home' | 'standby'}=${string}`;
 
 const ACCOUNT = '111122223333';
@@ -203,6 +203,8 @@ function buildApplication(shape: Shape): object {
     ...(has('both') && { serves: 'both' }),
     ...(has('armed') && { armed: { veto_s: 60, maxLoss_s: 300 } }),
     mode: (['observe', 'drill'] as const).find(has),
+    // As in the example, the tasks reconnect by themselves.
+    ...(!has('default-restart') && { restartTasks: false }),
     bake_minutes: 10,
     prewarmKept_minutes: 10,
     database: buildDatabase(shape),
