@@ -7,9 +7,9 @@ import { mayMove } from '../../core/base/mode.ts';
 import { SIDES } from '../../core/base/side.ts';
 import type { SwitchAnswer, SwitchEvent, SwitchSetEvent } from '../../core/drivers/protocol.ts';
 import { config } from '../base/config.ts';
-import { CloudflareError, isEditDenied, listCnames, patchCnames, type Zone } from '../drivers/cloudflare-api.ts';
-import { evaluateEntrance, type NameState } from '../drivers/cloudflare-names.ts';
-import { readToken } from '../drivers/cloudflare-token.ts';
+import { CloudflareError, isEditDenied, listCnames, patchCnames, type Zone } from '../traffic/cloudflare/api.ts';
+import { evaluateEntrance, type NameState } from '../traffic/cloudflare/names.ts';
+import { readToken } from '../traffic/cloudflare/token.ts';
 
 interface ZoneState extends Zone {
   readonly names: readonly NameState[];

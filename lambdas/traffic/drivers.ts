@@ -3,8 +3,8 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { DriverTraffic } from '../../core/base/config/traffic-zone.ts';
 import { TRAFFIC_SWITCH_NAME } from '../../core/drivers/switch-state.ts';
 import { createAcceleratorSwitch } from '../drivers/accelerator.ts';
-import { createCloudflareSwitch } from '../drivers/cloudflare-switch.ts';
 import { createFunctionSwitch, type SwitchDriver } from '../drivers/switch-driver.ts';
+import { createCloudflareSwitch } from './cloudflare/switch.ts';
 
 const DRIVERS: HandlersByKind<DriverTraffic, 'strategy', SwitchDriver, [app: ApplicationConfig]> = {
   accelerator: ({ endpointGroups }, app) => createAcceleratorSwitch(endpointGroups, app),

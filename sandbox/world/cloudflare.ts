@@ -10,7 +10,6 @@ import type { Host, HostResponse } from '../../simulator/network/hosts.ts';
 import type { WireRequest } from '../../simulator/wire.ts';
 import type { RegionalServices } from './services.ts';
 import type { SwitchStandIns } from './switch-functions.ts';
-import type { World } from './world.ts';
 
 const CLOUDFLARE_HOST = 'api.cloudflare.com';
 export const CLOUDFLARE_TOKENS = { write: 'the-token-with-dns-write', read: 'the-token-with-dns-read' } as const;
@@ -40,7 +39,7 @@ export function seedCloudflareToken({ standby, traffic }: ApplicationConfig, { s
 
 /** Turns the proxy on or off for all names, which lead home. */
 export function setProxied(
-  { config, switchStandIns }: Pick<World, 'config' | 'switchStandIns'>,
+  { config, switchStandIns }: { readonly config: Config; readonly switchStandIns: SwitchStandIns },
   isProxied: boolean,
 ): void {
   for (const { app, name } of listRecords(config))

@@ -347,9 +347,9 @@ function withAccelerator({ name, home, accountId }: Surroundings, app: Json): Js
 }
 
 /** Moves the records of some applications to Cloudflare. */
-function withCloudflare(app: Json): Json {
-  const { traffic, drill, account } = app as unknown as ApplicationConfig;
-  if (traffic.strategy !== 'record' || traffic.ttl_s % 5 !== 2 || account !== undefined) return app;
+function withCloudflare({ isElsewhere }: Surroundings, app: Json): Json {
+  const { traffic, drill } = app as unknown as ApplicationConfig;
+  if (traffic.strategy !== 'record' || traffic.ttl_s % 5 !== 2 || isElsewhere) return app;
   return {
     ...app,
     ...(drill && { drill: { ...drill, record: undefined } }),
@@ -366,6 +366,6 @@ function withCloudflare(app: Json): Json {
 
 export const validApplication = (of: Surroundings): fc.Arbitrary<Json> =>
   fc.oneof(
-    { arbitrary: fullApplication(of).map((app) => withCloudflare(withAccelerator(of, app))), weight: 3 },
+    { arbitrary: fullApplication(of).map((app) => withCloudflare(of, withAccelerator(of, app))), weight: 3 },
     { arbitrary: shortApplication(of), weight: 1 },
   );

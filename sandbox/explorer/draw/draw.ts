@@ -15,6 +15,7 @@ import { canHappen, STORY_TROUBLES } from '../troubles.ts';
 import { withBrokenPage } from './draw-broken-path.ts';
 import { withBrokenRelease } from './draw-broken-release.ts';
 import { withBusyDatabase } from './draw-busy-database.ts';
+import { withCloudflareFault } from './draw-cloudflare.ts';
 import { withCopiedVariables } from './draw-copied-variables.ts';
 import { withDeletedDigest } from './draw-deleted-digest.ts';
 import { withDeniedCall } from './draw-denied-call.ts';
@@ -155,7 +156,8 @@ function drawRunOfAllEntrances(target: Target, seed: string): Run {
   const isPossible = (what: string): boolean => canHappen(what, app, target.isOwn);
   const withFault = withEntranceFault(seeded(`entrance-fault/${seed}`), run, isPossible);
   const withZoneRole = withZoneRoleFault(seeded(`zone-role-fault/${seed}`), withFault, isPossible);
-  const withLambda = withLambdaFaults(seeded(`lambda-faults/${seed}`), withZoneRole, isPossible);
+  const withCloudflare = withCloudflareFault(seeded(`cloudflare-fault/${seed}`), withZoneRole, isPossible);
+  const withLambda = withLambdaFaults(seeded(`lambda-faults/${seed}`), withCloudflare, isPossible);
   return withPromotedFollower(seeded(`promoted-follower/${seed}`), withLambda, isPossible);
 }
 

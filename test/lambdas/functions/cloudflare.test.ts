@@ -39,7 +39,9 @@ test.each(['', `"${TOKEN}"`, `Bearer ${TOKEN}`, `{"token":"${TOKEN}","zone":"a"}
   async (secret) => {
     const fetched = setUp(undefined, secret);
     const answer = await handler(CHECK);
-    expect(answer).toEqual({ error: { kind: 'refused', detail: expect.stringContaining('must hold only the token') } });
+    expect(answer).toEqual({
+      error: { kind: 'refused', detail: expect.stringContaining('must contain only the token') },
+    });
     expect([JSON.stringify(answer).includes(TOKEN), fetched.mock.calls]).toEqual([false, []]);
   },
 );

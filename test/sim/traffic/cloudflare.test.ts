@@ -112,7 +112,7 @@ test('readiness names a wrong token, record, TTL and proxy', async () => {
     services.secrets.rotate('us-west-2', SECRET, 'the-token-with-no-rights');
     await expectFinding(/^fail: .*HTTP 403.*the token must be valid/);
     services.secrets.rotate('us-west-2', SECRET, `Bearer ${CLOUDFLARE_TOKENS.write}`);
-    await expectFinding(/^fail: .*the secret dns\/cloudflare in us-west-2 must hold only the token/);
+    await expectFinding(/^fail: .*the secret dns\/cloudflare in us-west-2 must contain only the token/);
     services.secrets.rotate('us-west-2', SECRET, JSON.stringify({ token: CLOUDFLARE_TOKENS.write }));
     expect(await listFindings(story)).toEqual([]);
     expectTokenUnseen(story);

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import type { DriverError } from '../../core/drivers/answers.ts';
-import { fetchAndClose } from '../base/connections.ts';
+import type { DriverError } from '../../../core/drivers/answers.ts';
+import { fetchAndClose } from '../../base/connections.ts';
 
 export interface Zone {
   readonly zoneId: string;

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { getCloudflareVariables, READ_INTERVAL_VARIABLE } from '../../../core/traffic/cloudflare/pace.ts';
-import { getBestEffortOptions } from '../../../lambdas/base/client-options.ts';
-import { createCloudflareSwitch } from '../../../lambdas/drivers/cloudflare-switch.ts';
-import { getShop } from '../../core/fixture.ts';
-import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
-import { fakeAws } from '../aws.ts';
+import { getCloudflareVariables, READ_INTERVAL_VARIABLE } from '../../../../core/traffic/cloudflare/pace.ts';
+import { getBestEffortOptions } from '../../../../lambdas/base/client-options.ts';
+import { createCloudflareSwitch } from '../../../../lambdas/traffic/cloudflare/switch.ts';
+import { getShop } from '../../../core/fixture.ts';
+import { buildShape, type ShapeWord } from '../../../sim/stories/shape.ts';
+import { fakeAws } from '../../aws.ts';
 
 const app = getShop();
 const [BRIEF, PATIENT] = [getBestEffortOptions(app, 3_000), getBestEffortOptions(app, 10_000)];

@@ -1,11 +1,11 @@
-import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { type SwitchObserved, TRAFFIC_SWITCH_NAME } from '../../core/drivers/switch-state.ts';
-import { READ_INTERVAL_VARIABLE } from '../../core/traffic/cloudflare/pace.ts';
-import { getCloudflareFunctions } from '../../core/traffic/cloudflare/rules.ts';
-import type { ClientOptions } from '../base/clients.ts';
-import { toCallFailure } from '../base/errors.ts';
-import { observeSwitchDriver } from './invoke.ts';
-import { createFunctionSwitch, type SwitchDriver } from './switch-driver.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { type SwitchObserved, TRAFFIC_SWITCH_NAME } from '../../../core/drivers/switch-state.ts';
+import { READ_INTERVAL_VARIABLE } from '../../../core/traffic/cloudflare/pace.ts';
+import { getCloudflareFunctions } from '../../../core/traffic/cloudflare/rules.ts';
+import type { ClientOptions } from '../../base/clients.ts';
+import { toCallFailure } from '../../base/errors.ts';
+import { observeSwitchDriver } from '../../drivers/invoke.ts';
+import { createFunctionSwitch, type SwitchDriver } from '../../drivers/switch-driver.ts';
 
 interface Read {
   readonly result: Promise<SwitchObserved>;

@@ -1,10 +1,10 @@
-import { listRecordNames } from '../../core/aws/alias.ts';
-import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { getTrafficTtl_s } from '../../core/base/config/traffic-zone.ts';
-import { normalizeHostName } from '../../core/base/host-names.ts';
-import { SIDES, type Side } from '../../core/base/side.ts';
-import { listOneRegionTables } from '../../core/traffic/one-region-tables.ts';
-import type { Cname } from './cloudflare-api.ts';
+import { listRecordNames } from '../../../core/aws/alias.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { getTrafficTtl_s } from '../../../core/base/config/traffic-zone.ts';
+import { normalizeHostName } from '../../../core/base/host-names.ts';
+import { SIDES, type Side } from '../../../core/base/side.ts';
+import { listOneRegionTables } from '../../../core/traffic/one-region-tables.ts';
+import type { Cname } from './api.ts';
 
 /** One name of muster.yaml. Without `record`, Muster must not or cannot change it. */
 export interface NameState {

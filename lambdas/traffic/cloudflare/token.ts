@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { toCallFailure } from '../base/errors.ts';
-import { readCachedSecret, readSecret } from '../base/secrets.ts';
-import { CloudflareError } from './cloudflare-api.ts';
+import { toCallFailure } from '../../base/errors.ts';
+import { readCachedSecret, readSecret } from '../../base/secrets.ts';
+import { CloudflareError } from './api.ts';
 
 const TokenSchema = v.pipe(v.string(), v.trim(), v.regex(/^[\w-]+$/));
 /** The console of Secrets Manager saves a key and a value unless people choose plain text. */
@@ -29,5 +29,5 @@ export async function readToken(region: string, name: string, isCheck: boolean):
   const token = v.safeParse(v.union([TokenSchema, OnePairSchema]), text);
   if (token.success) return token.output;
   const fix = 'save it as plain text without quotes or "Bearer", or as the value of the only key';
-  throw new CloudflareError('refused', `${subject} must hold only the token: ${fix}`);
+  throw new CloudflareError('refused', `${subject} must contain only the token: ${fix}`);
 }
