@@ -1,4 +1,5 @@
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
+import { servesBoth } from '../../base/config/serves.ts';
 import { STEP_RULES } from '../../base/step-rules.ts';
 import { canRestartService } from '../../compute/kinds.ts';
 import { restartsTasks } from '../../config/task-restart.ts';
@@ -23,11 +24,15 @@ export function formatManualRestart(services: readonly ServiceConfig[]): string 
 
 /**
  * Returns whether traffic moves only after the restart. By default that holds while the old region can serve users
- * through the new writer. Users who are down gain nothing by waiting, so the step then only starts the deployments.
+ * through the new writer. Users who are down, or in the target already, gain nothing by waiting, so the step then only
+ * starts the deployments.
  */
 export const isRestartAwaited = (app: ApplicationConfig, { facts, plan }: PlanWithFacts): boolean =>
   app.restartTasks !== undefined ||
-  (plan.database.method === 'switchover' && facts.verdict === 'healthy' && plan.oneRegion === undefined);
+  (plan.database.method === 'switchover' &&
+    facts.verdict === 'healthy' &&
+    plan.oneRegion === undefined &&
+    !servesBoth(app));
 
 export const restartTasks: StepDefinition<'restart-tasks'> = {
   ...STEP_DEFAULTS,
