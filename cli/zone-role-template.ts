@@ -59,6 +59,8 @@ export function buildZoneTemplate({ account, applications }: Config, named: read
 
   const template = {
     Description: 'The roles with which Muster reaches hosted zones of this account',
+    // Older versions of cfn-lint do not know ListResourceRecordSetProtections.
+    Metadata: { 'cfn-lint': { config: { ignore_checks: ['W3037'] } } },
     Parameters: { MusterAccount: { Type: 'String', AllowedPattern: '\\d{12}', Default: account } },
     Resources: {
       Read: buildRole(role, trusted, readGrants),

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { buildZoneTemplate } from '../../cli/zone-role-template.ts';
 import { loadConfigFile } from '../../infra/config-file.ts';
 
-test('cfn-lint finds no error in the template for a zone’s owner', ({ skip }) => {
+test('cfn-lint finds nothing in the template for a zone’s owner', ({ skip }) => {
   const input = JSON.stringify(buildZoneTemplate(loadConfigFile('examples/configs/dns-account.yaml')));
-  const { error, status, stdout } = spawnSync('cfn-lint', ['--non-zero-exit-code', 'error'], {
+  const { error, status, stdout } = spawnSync('cfn-lint', [], {
     input,
     encoding: 'utf8',
   });
