@@ -23,7 +23,13 @@ const MAX_RESOURCES = 50;
  */
 const UNSIMULATED_ACTION_PATTERN = /^(kms|logs):|:(Describe|Get|List|BatchGet|Query)/;
 /** No move is known to need these statements, so their denial must not become a finding. */
-const UNSIMULATED_SIDS: readonly string[] = ['SpareKeys', 'FollowWriter', 'SetDrains', ZONE_ROLES_SID];
+const UNSIMULATED_SIDS: readonly string[] = [
+  'SpareKeys',
+  'FollowWriter',
+  'SetDrains',
+  'RegisterProxies',
+  ZONE_ROLES_SID,
+];
 /** Calls of these services go to one region, wherever Muster runs. */
 const REGION_BY_GLOBAL_SERVICE: Readonly<Record<string, string>> = {
   route53: 'us-east-1',

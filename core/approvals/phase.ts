@@ -29,7 +29,8 @@ export type Phase =
       readonly willAskAgain?: true;
     }
   | { readonly phase: 'aborting'; readonly by: string; readonly reason: string }
-  | { readonly phase: 'paused'; readonly steps: readonly StepState[] }
+  /** `isExpected` means that every pause should still end by itself, so that no one has to decide yet. */
+  | { readonly phase: 'paused'; readonly steps: readonly StepState[]; readonly isExpected?: true }
   | { readonly phase: 'running'; readonly steps: readonly StepState[] }
   | { readonly phase: 'ended'; readonly ended: NonNullable<Operation['ended']> };
 
@@ -63,7 +64,9 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
 
   const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
   const isEndingByDecline = answer?.outcome === 'declined' && getDeclineEffect(operation) === 'ends';
-  if (pausedSteps.length > 0 && !isEndingByDecline) return { phase: 'paused', steps: pausedSteps };
+  const isExpected = pausedSteps.every(({ pause }) => (pause?.quietUntil ?? '') > now);
+  if (pausedSteps.length > 0 && !isEndingByDecline)
+    return { phase: 'paused', steps: pausedSteps, ...(isExpected && { isExpected }) };
   if (round === undefined && steps.length > 0 && !KIND_TRAITS[operation.plan.kind].needsApproval) {
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
@@ -90,6 +93,9 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
 
   return { phase: 'decided', outcome: decision.outcome, by: decision.by, at: decision.at };
 }
+
+export const isAwaitingDecision = (phase: Phase): boolean =>
+  phase.phase === 'asking' || (phase.phase === 'paused' && !phase.isExpected);
 
 export const findOpenApproval = (phase: Phase): ApprovalPhase | undefined =>
   phase.phase === 'asking' ? phase : undefined;

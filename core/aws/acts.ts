@@ -91,6 +91,7 @@ export type Act =
   | { readonly kind: 'repeat-bounds'; readonly name: string; readonly region: string }
   | { readonly kind: 'configure-replica' | 'reboot-replica'; readonly instance: string }
   | { readonly kind: 'create-replica'; readonly instance: string; readonly source: string }
+  | { readonly kind: 'register-proxy'; readonly proxy: string; readonly database: string }
   | { readonly kind: 'apply-code'; readonly cluster: string; readonly attempt: number }
   | { readonly kind: 'plan-code'; readonly project: string; readonly region: string; readonly attempt: number }
   | { readonly kind: 'ask-to-stop-writes'; readonly region: string }

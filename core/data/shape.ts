@@ -10,6 +10,8 @@ export interface DatabaseShape {
   readonly instances: readonly Readonly<Record<string, unknown>>[];
   /** Descriptions of the settings that recreating the database does not restore, which are left to people. */
   readonly left: readonly string[];
+  /** The RDS Proxies that lead to the database. Only the reconciler's record has them, and only if there are any. */
+  readonly proxies?: readonly string[];
 }
 
 /**

@@ -78,6 +78,7 @@ export type Note =
   | { readonly kind: 'cache-busy'; readonly globalDatastore: string }
   /** The step waits because AWS is still processing an earlier request. */
   | { readonly kind: 'deletion-waits' | 'recreation-waits' | 'snapshot-requested' }
+  | { readonly kind: 'proxy-waits'; readonly words: string }
   /** Route 53's id of the change. */
   | { readonly kind: 'record-change-accepted'; readonly change: string }
   /** DNS has begun to lead an entrance, which is named by its `record`, to the new region. */

@@ -1,5 +1,5 @@
 import { findPauseDecision } from '../approvals/pause-decision.ts';
-import { findOpenApproval, getPhase } from '../approvals/phase.ts';
+import { findOpenApproval, getPhase, isAwaitingDecision } from '../approvals/phase.ts';
 import type { Config } from '../base/config/schema.ts';
 import { groupBy } from '../base/group-by.ts';
 import { isWriterMove } from '../data/kinds.ts';
@@ -91,7 +91,7 @@ export function formatMemberState(member: Operation, config: Config, now: string
   if (phase.phase === 'aborting' || findPendingAbort(member)) return 'Aborting';
   if (phase.phase === 'decided' && phase.outcome !== 'approved')
     return phase.willAskAgain ? 'Waiting for people' : phase.outcome.toUpperCase();
-  if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
+  if (isAwaitingDecision(phase)) return 'Waiting for people';
   if (listFailedPages(member).length > 0) return 'Moved, but a smoke test FAILED';
   if (hasReachedGoal(member, 'verify') && listStoppedServices(member).length > 0)
     return 'Moved, but functions are STOPPED';

@@ -63,6 +63,7 @@ export function describeHomeFindings(
   const isRelevant = ({ check }: HomeFinding): boolean =>
     check === 'images' ||
     check === 'standby-write' ||
+    check === 'database-proxies' ||
     !(isWriterHome || (check === 'engine-versions' && plan.rebuild !== undefined));
   const findings = [...listRecordFindings(app, topology), ...(topology.homeFindings ?? []).filter(isRelevant)];
   const warnings = findings.flatMap((finding) => {

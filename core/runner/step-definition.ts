@@ -27,6 +27,7 @@ export type Permission =
   | 'snapshot-home'
   | 'delete-home'
   | 'recreate-home'
+  | `${'read' | 'register' | 'register-follower'}-proxies`
   | 'read-lag'
   | 'read-store-lag'
   | 'move-database'

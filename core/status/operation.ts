@@ -12,8 +12,6 @@ import { formatStoppedCall } from '../slack/messages/stopped-call.ts';
 import { formatSeparation } from '../wording/partners.ts';
 import { formatDuration, getElapsed_s, getStepTitle } from '../wording/text.ts';
 
-export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'asking' || phase === 'paused';
-
 /** Returns what an operation does or waits for now, in a few words that follow its name. Pure. */
 export function formatPhase(operation: Operation, phase: Phase, now: string): string {
   const separation = findSeparation(operation);
@@ -43,8 +41,11 @@ function formatOwnPhase(operation: Operation, phase: Phase, now: string): string
       return phase.willAskAgain ? 'asking for approval again' : phase.outcome;
     case 'aborting':
       return 'being aborted';
-    case 'paused':
-      return `PAUSED at "${phase.steps.map(({ step }) => getStepTitle(step, operation)).join('" and "')}", ${willResume(operation, phase.steps, now) ? 'until its cause goes away or you decide' : 'a decision is needed'}`;
+    case 'paused': {
+      const titles = phase.steps.map(({ step }) => getStepTitle(step, operation)).join('" and "');
+      if (phase.isExpected) return `WAITING at "${titles}", as planned`;
+      return `PAUSED at "${titles}", ${willResume(operation, phase.steps, now) ? 'until its cause goes away or you decide' : 'a decision is needed'}`;
+    }
     case 'running':
       return phase.steps.length === 0
         ? 'running'

@@ -100,6 +100,7 @@ function describeState(operation: Operation, config: Config, now: string): MoveS
     case 'running':
       return { stage: 'running', sentence: formatRunning(operation) };
     case 'paused':
+      if (phase.isExpected) return { stage: 'running', sentence: formatRunning(operation) };
       return { stage, sentence: `*The ${move} is paused, and needs a decision.*` };
     case 'aborting':
       return { stage, sentence: `*Muster is aborting the ${move}.*` };

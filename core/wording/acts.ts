@@ -83,6 +83,8 @@ export function formatAct(act: Act): string {
       return `create the instance ${act.instance} of ${act.cluster}`;
     case 'create-replica':
       return `create ${act.instance} as a read replica of ${act.source}`;
+    case 'register-proxy':
+      return `register ${act.database} as the target of the proxy ${act.proxy}`;
     case 'repeat-bounds':
       return `register the present scaling bounds of ${act.name} in ${act.region} again`;
     case 'configure-replica':

@@ -8,6 +8,8 @@ export function formatNote(note: Note): string {
   switch (note.kind) {
     case 'not-approved':
       return 'refused: the ledger does not show the quorum for this plan';
+    case 'proxy-waits':
+      return note.words;
     case 'approval-unproven':
       return note.says;
     case 'approvals-not-verified':

@@ -71,6 +71,9 @@ type OperationWithPlan = HasTerms & { readonly plan: Plan };
 
 /** Returns a step's title as plain text. A team's own step uses its title from the approved configuration. */
 export function getStepTitle(step: StepId, operation?: OperationWithPlan): string {
+  if (step === 'set-switches' && operation?.plan.proxies !== undefined)
+    return operation.request.terms.app?.switches?.length ? 'Set the switches and the proxy' : 'Connect the proxy';
+
   const { ownStepPoint } = getStepRules(step);
   return (
     (ownStepPoint && operation && findOwnStep(ownStepPoint, operation.request.terms.app, operation.plan)?.title) ??

@@ -4,7 +4,7 @@ import { servesBoth } from '../../core/base/config/serves.ts';
 import { hasDials } from '../../core/base/config/traffic-zone.ts';
 import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
 import { known } from '../../core/base/observed.ts';
-import { hasDatabase } from '../../core/data/kinds.ts';
+import { getDatabaseRules, hasDatabase } from '../../core/data/kinds.ts';
 import { hasReachedGoal } from '../../core/operation/goal-state.ts';
 import { findIntendedRegion, findIntentHolder, isSuccessfulMove } from '../../core/operation/intent.ts';
 import { listLeftBehind } from '../../core/operation/left-behind.ts';
@@ -20,6 +20,7 @@ import { findUnfinishedFailback } from '../../core/operation/unfinished-failback
 import { NO_FINDINGS } from '../../core/plan/assessment/watch-findings.ts';
 import type { Topology } from '../../core/plan/placement/topology.ts';
 import { findLastWriter } from '../../core/steps/promote-database/last-writer.ts';
+import { listFormerProxiesIn } from '../../core/steps/snapshot-stale/proxies.ts';
 import { listFormerRecordSets } from '../../core/steps/switch-traffic/earlier-changes.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
@@ -29,6 +30,7 @@ import { readOutageStart } from '../evidence/outage-start.ts';
 import { readLastReadinessRun } from '../evidence/readiness-history.ts';
 import { readWatchFindings } from '../evidence/watch-findings.ts';
 import { withCurrentJobEvidence } from '../jobs/evidence.ts';
+import { readHomeShape } from '../ledger/home-shape.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { PLAN_LIMITS } from '../plan/limits.ts';
@@ -50,6 +52,7 @@ export async function readPlanningHistory(
     rotationHistory,
     recordedDials,
     watchResult,
+    oldWriterProxies,
   ] = await Promise.all([
     readPriorMoveFacts(ledger, application, app, kind),
     readOutageStart(ledger, application, app, PLAN_LIMITS.home_ms),
@@ -60,6 +63,7 @@ export async function readPlanningHistory(
     servesBoth(app) ? readRotationHistory(ledger, application, app) : undefined,
     readRecordedDials(ledger, application, app, kind),
     tryCall(readWatchFindings(ledger, application, app)),
+    readOldWriterProxies(ledger, application, app, kind),
   ]);
 
   const loadSamples = lastRun.known ? known(lastRun.value.loadSamples) : lastRun;
@@ -72,6 +76,7 @@ export async function readPlanningHistory(
     findings: watchResult.ok ? watchResult.value.findings : NO_FINDINGS,
     rotationHistory,
     recordedDials,
+    oldWriterProxies,
     homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
   };
 }
@@ -90,6 +95,7 @@ async function readPriorMoveFacts(
     Topology,
     | 'lastMove'
     | 'formerRecordSets'
+    | 'formerProxies'
     | 'lastWriter'
     | 'isLedgerUnknown'
     | 'intendedRegion'
@@ -107,6 +113,7 @@ async function readPriorMoveFacts(
       ? {
           intendedRegion: findIntendedRegion(result.value.operations),
           lastWriter: findLastWriter(result.value.operations),
+          formerProxies: listFormerProxiesIn(app.standby, result.value.operations),
           isRebuildUnfinished: isRebuildUnfinished(result.value.operations),
         }
       : { isLedgerUnknown: true };
@@ -117,6 +124,7 @@ async function readPriorMoveFacts(
   return {
     lastMove: findLastMove(operations),
     formerRecordSets: listFormerRecordSets(operations, app),
+    formerProxies: listFormerProxiesIn(app.home, operations),
     leftByLastMove: intentHolder && listLeftBehind(intentHolder),
     isFailbackUnfinished: findUnfinishedFailback(operations) !== undefined,
     isRebuildUnfinished: isRebuildUnfinished(operations),
@@ -125,6 +133,18 @@ async function readPriorMoveFacts(
     flag,
     isEndpointVerified: isDatabaseEndpointVerified(operations),
   };
+}
+
+/** Returns the proxies of a replica's source at home, from the hourly record. An unreadable one must not prevent a promote. */
+async function readOldWriterProxies(
+  ledger: Ledger,
+  application: string,
+  app: ApplicationConfig,
+  kind: OperationKind,
+): Promise<Topology['oldWriterProxies']> {
+  if (!hasDatabase(app) || getDatabaseRules(app).canProxyStandby || KIND_TRAITS[kind].movesTo !== 'standby')
+    return undefined;
+  return (await readHomeShape(ledger, application).catch(() => undefined))?.proxies;
 }
 
 /** A replica gets some settings only after its copy, so its existence does not show that its rebuild has ended. */

@@ -1,4 +1,4 @@
-import { getPhase } from '../../core/approvals/phase.ts';
+import { getPhase, isAwaitingDecision } from '../../core/approvals/phase.ts';
 import { formatModeLine } from '../../core/base/mode.ts';
 import { formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err } from '../../core/base/result.ts';
@@ -18,7 +18,6 @@ import type { GroupView } from '../../core/groups/view.ts';
 import { listLeftByPlan } from '../../core/operation/left-behind.ts';
 import { listNotReadyWarnings } from '../../core/slack/messages/decision.ts';
 import { listLeftBehindWarnings } from '../../core/slack/messages/left-behind.ts';
-import { isAwaitingDecision } from '../../core/status/operation.ts';
 import { buildPlanData } from '../../core/status/plan.ts';
 import type { WatchCommandData } from '../../core/watch/command-data.ts';
 import { escapeEntities } from '../../core/wording/block-kit.ts';

@@ -96,7 +96,7 @@ async function observeWhilePaused(
     const why = decision.do === 'pause' ? decision.why : `${decision.why}. Retry goes on with what was approved since`;
     return pauseStep(deps, operation, id, why, now_ms);
   }
-  if (decision.do === 'pause' && decision.replacesPause && pause?.cause === undefined)
+  if (decision.do === 'pause' && decision.replacesPause && (pause?.cause === undefined || pause.quietUntil))
     return replacePause(attempt, decision.why, decision.options);
   if (decision.do === 'wait' && decision.closesRound !== undefined)
     await tryCloseRound(deps, operation, decision.closesRound, decision.why);

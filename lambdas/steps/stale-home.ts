@@ -13,6 +13,7 @@ import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/database-client.ts';
 import { getRebuildClient } from '../data/kinds.ts';
+import { readHomeShape } from '../ledger/home-shape.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { loadOperationsBackTo } from '../ledger/recent-operations.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
@@ -110,11 +111,8 @@ const hasMovedWriterAway = (operation: Operation): boolean =>
 const hasMovedWriterHome = (operation: Operation): boolean =>
   KIND_TRAITS[operation.plan.kind].sides.to === 'home' && getStepData(operation, promoteDatabase) !== undefined;
 
-/** Returns the cluster settings that the reconciler recorded while the cluster existed, if any. */
-export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
-  const [newestRecord] = await ledger.readNewest(ledger.shape(operation.application), 1);
-  return newestRecord?.event.type === 'database-shaped' ? newestRecord.event.data.shape : undefined;
-}
+export const readRecordedShape = ({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> =>
+  readHomeShape(ledger, operation.application);
 
 /** Returns how to create home's database. People may have begun to delete the old cluster before its snapshot. */
 export async function readShapeToCreate(context: StepContext): Promise<DatabaseShape | undefined> {

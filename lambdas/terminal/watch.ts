@@ -1,10 +1,9 @@
-import { getPhase } from '../../core/approvals/phase.ts';
+import { getPhase, isAwaitingDecision } from '../../core/approvals/phase.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { formatRefusal, refuse } from '../../core/base/refusals.ts';
 import { formatPlainSummary } from '../../core/slack/messages/root.ts';
 import { buildThreadUpdate, packThreadLines, type ThreadCursor } from '../../core/slack/messages/thread.ts';
 import type { QueryResult } from '../../core/slack/query-result.ts';
-import { isAwaitingDecision } from '../../core/status/operation.ts';
 import { buildOperationScreen } from '../../core/terminal/operation-screen.ts';
 import type { WatchCommandData } from '../../core/watch/command-data.ts';
 import { escapeEntities, formatBold } from '../../core/wording/block-kit.ts';

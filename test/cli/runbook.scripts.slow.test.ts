@@ -172,6 +172,24 @@ test.runIf(hasTools)(
 );
 
 test.runIf(hasTools)(
+  'a script that promotes a read replica moves no user to a proxy without a target',
+  async () => {
+    const { world, run, pass } = await openTerminal(WITH_REPLICA);
+    const { rds } = world.services;
+    rds.seedProxy('us-west-2', 'pool', 'available');
+    rds.seedProxy('us-west-2', 'other', 'available', [], [{ RdsResourceId: 'wiki' }]);
+    world.lose('us-east-1');
+    await pass(60);
+
+    const { code, said } = await run('promote-dr.sh', ['failover'], ['us-west-2']);
+    expect([code, said]).toEqual([1, expect.stringContaining('STOPPED: pool was not typed')]);
+    expect(said).toContain('--db-proxy-name pool --db-instance-identifiers shop-usw2');
+    expect(said).not.toContain('The proxy other');
+  },
+  900_000,
+);
+
+test.runIf(hasTools)(
   'the printed AWS CLI commands recreate a standby replica with the same settings',
   async () => {
     const { world, run, pass } = await openTerminal(WITH_REPLICA);

@@ -41,6 +41,10 @@ export const INSTANCE_RIGHTS: Readonly<Record<string, Rights>> = {
       : []),
   ],
   'rds:RebootDBInstance': (input, { region }) => [ask('rds:RebootDBInstance', dbInstance(input, region))],
+  'rds:RegisterDBProxyTargets': (input, { region }) =>
+    ['target-group:prx-tg-0', ...[input['DBInstanceIdentifiers'] ?? []].flat().map((id) => `db:${text(id)}`)].map(
+      (part) => ask('rds:RegisterDBProxyTargets', arn('rds', region, part)),
+    ),
   'rds:DescribeAccountAttributes': () => [ask('rds:DescribeAccountAttributes', '*')],
   'rds:DescribeOptionGroups': (input, { region }) => [
     ask('rds:DescribeOptionGroups', arn('rds', region, `og:${text(input['OptionGroupName'])}`)),

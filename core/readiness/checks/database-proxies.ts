@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { FAILED_PROXY_REASONS } from '../../aws/proxy-health.ts';
 import type { Side } from '../../base/side.ts';
 import {
   type CheckContext,
@@ -24,8 +25,6 @@ import { getDatabaseRules } from '../../data/kinds.ts';
  */
 const PROXY_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*)(\.endpoint)?\.proxy-[a-z0-9]+\.([a-z0-9-]+)\.rds\.amazonaws\.com/g;
 const SERVING_STATUSES = ['available', 'modifying'];
-/** Other reasons pass by themselves, or may be those of every secondary cluster (RDS API reference, TargetHealth). */
-const FAILED_CONNECTION_REASONS = ['AUTH_FAILURE', 'CONNECTION_FAILED', 'UNREACHABLE'];
 
 export const databaseProxiesCheck: ReadinessCheck = {
   id: 'database-proxies',
@@ -106,14 +105,14 @@ const findDatabaseName = ({ app }: CheckContext, side: Side): string | undefined
 const hasOwnDatabase = (context: CheckContext, side: Side, targets: readonly Target[]): boolean =>
   targets.some(({ RdsResourceId }) => RdsResourceId === findDatabaseName(context, side));
 
-/** Warns if home's proxy has no target. A failback may rebuild home's database, and no step registers the new one. */
+/** Warns if home's proxy has no target, as from the deletion of home's database until its successor is registered. */
 async function checkHomeProxy(context: CheckContext, home: ProxyAddress): Promise<CheckOutcome> {
   if (home.region !== context.app.home || (await ignoreAbsent(readProxyTargets(context, home)))?.length !== 0)
     return PASS;
   return warnOfHome(
     `no-target home ${home.name}`,
     `the proxy ${home.name} in ${home.region} leads to no database`,
-    'register home’s database as its target, under Proxies in the RDS console. A rebuilt database must be registered again',
+    'a failback registers a rebuilt database, and a read replica only after its promotion. At any other time, register it under Proxies in the RDS console',
   );
 }
 
@@ -200,7 +199,7 @@ async function checkTargets(
   const healths = targets.flatMap(({ TargetHealth }) => TargetHealth ?? []);
   const unavailable = healths.find(({ State }) => State === 'UNAVAILABLE');
   if (unavailable === undefined || healths.some(({ State }) => State === 'AVAILABLE')) return PASS;
-  return (FAILED_CONNECTION_REASONS.includes(unavailable.Reason ?? '') ? fail : warn)(
+  return (FAILED_PROXY_REASONS.includes(unavailable.Reason ?? '') ? fail : warn)(
     formatFindingId({ kind: 'unavailable-target', subject: name }),
     `${label} cannot connect to ${database}: ${unavailable.Reason ?? 'AWS names no reason'}`,
     `aws rds describe-db-proxy-targets ${proxyArgs}`,

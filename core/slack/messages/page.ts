@@ -1,4 +1,4 @@
-import { getPhase, listPendingApprovers } from '../../approvals/phase.ts';
+import { getPhase, isAwaitingDecision, listPendingApprovers } from '../../approvals/phase.ts';
 import { withPendingPlan } from '../../approvals/rounds.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { formatNamesById } from '../../base/people.ts';
@@ -123,7 +123,7 @@ export function formatWaitingMovePage(
   willRepeat: boolean,
 ): { readonly subject: string; readonly text: string } {
   const { application, id, plan } = move;
-  const isAsking = ['asking', 'paused'].includes(getPhase(move, config, now).phase);
+  const isAsking = isAwaitingDecision(getPhase(move, config, now));
   const repeatLine = `This page repeats every ${PAGE_REPEAT_MINUTES} minutes while users wait. To stop the pages: ${formatLockCommands(application)}. A running or stuck step then continues, but Muster no longer retries a paused one.`;
   return {
     subject: `${prefixIfDrill(plan, 'Muster')}: the move of ${application} ${isAsking ? 'is stuck and needs your decision' : 'is slow, and users wait'}`,

@@ -1,4 +1,4 @@
-import { getPhase } from '../../approvals/phase.ts';
+import { getPhase, isAwaitingDecision } from '../../approvals/phase.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { shouldOfferDrill } from '../../events/verdict.ts';
 import { findGroupApprovalTarget } from '../../operation/groups/groups.ts';
@@ -17,7 +17,7 @@ import {
   formatUnfenced,
 } from '../board/facts.ts';
 import { canPromoteEnd, isDrillDue } from '../move-facts.ts';
-import { formatPhase, isAwaitingDecision } from '../operation.ts';
+import { formatPhase } from '../operation.ts';
 import { toOverviewFacts } from './move-facts.ts';
 import type { ApplicationOverview } from './overview.ts';
 

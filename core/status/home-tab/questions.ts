@@ -1,4 +1,4 @@
-import { getPhase } from '../../approvals/phase.ts';
+import { getPhase, isAwaitingDecision } from '../../approvals/phase.ts';
 import type { Config } from '../../base/config/schema.ts';
 import type { Identity } from '../../base/people.ts';
 import { formatCount } from '../../base/units.ts';
@@ -11,7 +11,7 @@ import { listOwnPauseButtons, renderVoteButtons } from '../../slack/messages/roo
 import { formatPersonName, listPeopleToNotify } from '../../slack/messages/state.ts';
 import * as kit from '../../wording/block-kit.ts';
 import { capitalize, formatPlanTitle, formatSlackTime, quoteReason } from '../../wording/text.ts';
-import { formatPhase, isAwaitingDecision } from '../operation.ts';
+import { formatPhase } from '../operation.ts';
 import type { ApplicationOverview } from './overview.ts';
 
 /**

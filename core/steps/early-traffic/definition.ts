@@ -68,6 +68,7 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   const { method } = database;
   if (!hasZone(app.traffic)) return `the strategy ${app.traffic.strategy} moves users only after the writer`;
   if (hasSwitches(app)) return 'users come after the switches';
+  if (plan.proxies !== undefined) return 'users come after the proxy has reached the new database';
   if (!app.traffic.early) return 'muster.yaml says traffic.early: false';
   if (oneRegion !== undefined) return 'users move when nothing writes in the old region any more';
   const movesWriter = forced ? method === 'failover' || method === 'detach' : method === 'switchover';

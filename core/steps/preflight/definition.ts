@@ -49,7 +49,9 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
     'read-images',
     'read-lock',
     'read-placement',
+    'read-proxies',
     'read-readiness',
+    'read-shape',
     'verify-votes',
   ],
   dataSchema: v.object({

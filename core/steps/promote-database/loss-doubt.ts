@@ -1,5 +1,6 @@
 import { formatCountNouns } from '../../compute/kinds.ts';
 import { keepsOldWriterRunning, needsWritesStopped } from '../../data/kinds.ts';
+import { hasSwitches } from '../../drivers/switches.ts';
 import type { Operation } from '../../operation/operation.ts';
 import { getPreviousCapacity } from '../../operation/undo.ts';
 import { getApprovedApp } from '../../plan/terms.ts';
@@ -24,7 +25,8 @@ export function areOtherClientsAccepted({ notes, steps }: Operation): boolean {
  * Returns whether tasks may have run in the target after the fence, while a `switches` entry pointed to the old
  * database.
  */
-function mayTargetHaveRunEarly({ steps }: Operation): boolean {
+function mayTargetHaveRunEarly({ plan, request, steps }: Operation): boolean {
+  if (plan.proxies !== undefined && !hasSwitches(request.terms.app ?? {})) return false;
   const { acts = [], outcome } = steps.get('set-switches') ?? {};
   const wasStoppedAgain = acts.some(
     ({ act, change }) =>

@@ -32,7 +32,7 @@ export function isTargetRestarted(operation: Operation): boolean {
   return (
     plan.database.method !== 'adopt' ||
     isOpenedAfterSwitches(operation) ||
-    (steps.get('set-switches')?.acts.length ?? 0) > 0 ||
+    steps.get('set-switches')?.acts.some(({ act }) => act.kind !== 'register-proxy') === true ||
     steps
       .get('fence')
       ?.acts.some(({ act, change }) => change?.region === plan.to || act.kind === 'ask-to-stop-writes') === true

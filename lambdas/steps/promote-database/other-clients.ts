@@ -2,6 +2,7 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getFrozenConnectionTime_s } from '../../../core/plan/downtime.ts';
 import { addSeconds } from '../../../core/plan/loss.ts';
+import { formatProxyNames } from '../../../core/plan/proxies.ts';
 import type { Decision, StepContext } from '../../runner/step.ts';
 
 /** How long to wait for a new connection metric. CloudWatch publishes one a minute, a minute or two late. */
@@ -18,7 +19,7 @@ type OtherClients =
 export function evaluateOtherClients(
   { oldWriterConnections }: DatabaseObserved,
   fencedAt: string,
-  { app, now_ms, operation: { plan }, state }: Pick<StepContext, 'app' | 'now_ms' | 'operation' | 'state'>,
+  { app, now_ms, operation: { facts, plan }, state }: Pick<StepContext, 'app' | 'now_ms' | 'operation' | 'state'>,
 ): OtherClients {
   if (oldWriterConnections === undefined) return { lastWriteAt: fencedAt };
   const points = (oldWriterConnections.known ? oldWriterConnections.value : [])
@@ -31,17 +32,28 @@ export function evaluateOtherClients(
   }
   const since_ms = Math.max(Date.parse(fencedAt), Date.parse(state?.resumedAt ?? fencedAt));
   const options = { canSkip: true, isGate: true } as const;
-  if (newest !== undefined && newest.at_ms >= since_ms) {
+
+  // A proxy keeps idle connections for a day, so ask now. People then answer while the last writes are on their way.
+  const hasNewPoint = newest !== undefined && newest.at_ms >= since_ms;
+  if (facts.oldWriterProxies !== undefined && (hasNewPoint || state?.resumedAt === undefined)) {
+    const why = `Choose Skip if no other client writes to the old database in ${plan.from}, because such writes would be lost. Muster cannot see that: the ${formatProxyNames(facts.oldWriterProxies)} stays connected, as the plan said`;
+    return { do: 'pause', why, options };
+  }
+
+  if (hasNewPoint) {
     const connections = formatCount(newest.count, 'connection');
     const skipAdvice = 'If they only read, or are a proxy’s idle pool, choose Skip';
     const quietUntil = findFrozenConnectionsEnd(app, fencedAt);
     if (now_ms >= Date.parse(quietUntil)) {
       const why = `Other clients may still write to the old database in ${plan.from} (${connections}), and those writes would be lost: stop them, then Retry. ${skipAdvice}`;
-      return { do: 'pause', why, options };
+      // The wait becomes a question. It still ends by itself, because AWS promises no limit for the connections.
+      return state?.pause?.quietUntil === undefined
+        ? { do: 'pause', why, options }
+        : { do: 'pause', why, options: { ...options, endsWith: 'observation' }, replacesPause: true };
     }
 
-    // Muster pauses all the same, so that Skip is at hand for a proxy's pool, which never closes.
-    const why = `Stopped functions stay connected for minutes, but any other client’s writes would be lost. The old database in ${plan.from} has ${connections}: stop other clients, if you have any. ${skipAdvice}. To shorten later moves, set \`idle_session_timeout\` (PostgreSQL 14+) or \`wait_timeout\` (MySQL, MariaDB) for the functions’ sessions`;
+    // Muster pauses all the same, so that Skip is at hand for clients that never leave.
+    const why = `Stopped functions stay connected for minutes, as planned, but any other client’s writes would be lost. The old database in ${plan.from} has ${connections}: stop other clients, if you have any. ${skipAdvice}`;
     return { do: 'pause', why, options: { ...options, quietUntil } };
   }
   if (now_ms - since_ms < METRIC_WAIT_S * 1000)

@@ -349,7 +349,10 @@ export class People {
       typeCopyCommands(stage.world, app.config, pause?.commands ?? []);
     }
     // A team whose targets need the writer knows that Retry does not help.
-    const isExpected = nth === 0 && shown.step === 'scale-out' && 'targetsNeedWriter' in this.#setup;
+    const lacksWriter = shown.step === 'scale-out' && 'targetsNeedWriter' in this.#setup;
+    // So does one that has read of its proxy's idle connections in the plan.
+    const isAtIdlePool = shown.step === 'promote-database' && operation.facts.oldWriterProxies !== undefined;
+    const isExpected = nth === 0 && (lacksWriter || (isAtIdlePool && pause?.canSkip === true));
     const usual = isExpected ? 'skip' : (AT_PAUSES[nth % AT_PAUSES.length] ?? 'retry');
     const choice = usual === 'skip' && manner !== 'insist' ? reconsiderSkip(stage, app, operation, shown) : usual;
     return choice === 'abort' ? this.abort(operation) : this.#team.decide(operation, choice);

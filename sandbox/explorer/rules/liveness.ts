@@ -252,6 +252,9 @@ function canOnlyPeopleDecide({ stage, app, setup }: Scene, operation: Operation,
   const { plan } = operation;
   // Stopped functions keep their connections, and Muster cannot tell those from other clients.
   if (runsOnLambda(app.config) && isWaitingOutFunctions(paused, stage.now_ms())) return true;
+  // So does a proxy, for a day. The plan must have said so.
+  const isAtIdlePool = paused.step === 'promote-database' && paused.pause?.canSkip === true;
+  if (isAtIdlePool && 'proxy' in setup && operation.facts.oldWriterProxies !== undefined) return true;
 
   // Muster cannot know that the page of home, or of a cold standby, fails only for lack of the writer.
   const isBeforeMove = paused.step === 'preflight' || paused.pause?.cause === 'gate';

@@ -69,6 +69,15 @@ export const DATABASE_SETTINGS: Readonly<Record<string, Setting>> = {
     configure: (config) => withEndpoints(config, (host) => host.replace('.rds.', '.docdb.')),
     seed: () => SHOP_ON_DOCUMENT_DB,
   }),
+  /** Tasks reach their database through an RDS Proxy, which loses a deleted target and keeps idle connections. */
+  proxy: define({
+    values: oneIn(3),
+    isUnpaired: true,
+    isDrawnLast: true,
+    fits: (_, { database, documentDb, replica }) =>
+      (database === 'cluster' || replica !== undefined) && documentDb === undefined,
+    seed: () => ({ usesProxies: true }),
+  }),
   /** DocumentDB's lag shows 0 while the writer or its region is down. */
   lagFallsToZero: define({
     values: [false, true, true],

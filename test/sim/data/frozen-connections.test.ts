@@ -27,7 +27,7 @@ test('a planned move waits out the connections of stopped functions, with no pag
     await story.wait(3);
     expect([rounds.length, story.readUsers(), story.pages]).toEqual([1, IN_STANDBY, []]);
     expect(story.world.lambda.logs.filter(({ message }) => message.includes('"OperationStuck":1'))).toEqual([]);
-    expect(story.readSlack()).toMatch(/To shorten later moves, set .idle_session_timeout/);
+    expect(story.readSlack()).toMatch(/To avoid that, first set .idle_session_timeout/);
   });
   expect(brokenRules).toEqual([]);
 });

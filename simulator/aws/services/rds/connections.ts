@@ -4,6 +4,7 @@ import type { ClusterState, InstanceState } from './model.ts';
 import type { RdsState } from './state.ts';
 
 const PUBLISH_DELAY_MS = 60_000;
+const IDLE_POOL_SIZE = 5;
 
 /**
  * Publishes `DatabaseConnections` every minute: by `DBInstanceIdentifier`, by `DBClusterIdentifier`, and by cluster and
@@ -48,5 +49,7 @@ export function publishConnections(state: RdsState, metrics: MetricSink): void {
 const isThere = (cluster: ClusterState, instance: InstanceState): boolean => cluster.instances.includes(instance);
 
 function connectionsAt(cluster: ClusterState, at_ms: number): number | undefined {
-  return cluster.connections.findLast((one) => one.from_ms <= at_ms)?.count;
+  const count = cluster.connections.findLast((one) => one.from_ms <= at_ms)?.count;
+  const isPooled = cluster.pooledSince_ms !== undefined && cluster.pooledSince_ms <= at_ms;
+  return count !== undefined && isPooled ? count + IDLE_POOL_SIZE : count;
 }

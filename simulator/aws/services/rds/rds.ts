@@ -16,7 +16,7 @@ import { publishLag } from './lag.ts';
 import type { ClusterState, Commits, RdsEvent, WriterChange } from './model.ts';
 import { offerOperations } from './offers.ts';
 import { createParameterValues, type ParameterValues } from './parameters.ts';
-import { createProxies, type Proxies } from './proxies.ts';
+import { createProxies, type ProxyControls } from './proxies.ts';
 import { recordOperations } from './records.ts';
 import { publishReplicaLag } from './replica-lag.ts';
 import { replicaOperations } from './replica-operations.ts';
@@ -46,7 +46,7 @@ interface WriterChangeReport {
   readonly lost_ms: number;
 }
 
-export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'>, Pick<ParameterValues, 'setParameters'> {
+export interface Rds extends RdsControls, ProxyControls, Pick<ParameterValues, 'setParameters'> {
   readonly service: Service;
   /** Seeds a global database in steady state, with every member available and connected. */
   seedGlobal(seed: SeedGlobal): void;
@@ -131,10 +131,10 @@ export function createRds(options: RdsOptions): Rds {
     state.writerChanges
       .filter((one) => id === undefined || one.globalClusterId === id.toLowerCase())
       .map((one) => report(state, one));
-  const { seedProxy, operations: proxyOperations } = createProxies();
+  const { operations: proxyOperations, ...proxyControls } = createProxies(state);
   const { setParameters, operations: parameterOperations } = createParameterValues(state);
   return {
-    seedProxy,
+    ...proxyControls,
     setParameters,
     service: {
       id: 'rds',

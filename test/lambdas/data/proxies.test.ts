@@ -1,0 +1,61 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { getClientOptions } from '../../../lambdas/base/client-options.ts';
+import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
+import { createProxyClient } from '../../../lambdas/data/proxies.ts';
+import { getShop } from '../../core/fixture.ts';
+import { answerInTurn, clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../aws.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const createClient = (app = getShop()) => createProxyClient(app, app.home, getClientOptions(app, STANDARD_RETRY));
+const CLUSTER = { Type: 'TRACKED_CLUSTER', RdsResourceId: 'shop-use1' };
+const instance = (Role: string, State: string, Reason?: string): object => ({
+  Type: 'RDS_INSTANCE',
+  RdsResourceId: 'shop-use1',
+  Role,
+  TargetHealth: { State, Reason },
+});
+const READER = instance('READ_ONLY', 'AVAILABLE');
+
+test.each<[string, FakeAwsAnswer, object]>([
+  ['is empty', { Targets: [] }, { leadsTo: 'nothing' }],
+  ['has lost its target', clientError('DBProxyTargetNotFoundFault'), { leadsTo: 'nothing' }],
+  ['is gone', clientError('DBProxyNotFoundFault'), { leadsTo: 'elsewhere' }],
+  ['leads to another cluster', { Targets: [{ ...CLUSTER, RdsResourceId: 'wiki' }] }, { leadsTo: 'elsewhere' }],
+  ['leads to an instance with the cluster’s name', { Targets: [READER] }, { leadsTo: 'elsewhere' }],
+  ['shows no instance yet', { Targets: [CLUSTER] }, { leadsTo: 'database', health: 'REGISTERING' }],
+  ['reaches a secondary', { Targets: [CLUSTER, READER] }, { leadsTo: 'database', health: 'AVAILABLE' }],
+  [
+    'reaches only a reader',
+    { Targets: [CLUSTER, READER, instance('READ_WRITE', 'UNAVAILABLE', 'AUTH_FAILURE')] },
+    { health: 'AUTH_FAILURE' },
+  ],
+  [
+    'has its targets on two pages',
+    answerInTurn({ Targets: [CLUSTER], Marker: 'next' }, { Targets: [READER] }),
+    { leadsTo: 'database', health: 'AVAILABLE' },
+  ],
+])('observes a proxy that %s', async (_, DescribeDBProxyTargets, expected) => {
+  fakeAws({ DescribeDBProxyTargets });
+  expect(await createClient().observe('pool')).toMatchObject(expected);
+});
+
+test('a proxy that does not answer is not taken for an empty one', async () => {
+  fakeAws({ DescribeDBProxyTargets: timeoutError() });
+  await expect(createClient().observe('pool')).rejects.toThrow('no answer');
+});
+
+test('lists the database’s proxies on every page, and leaves out those that come or go', async () => {
+  const describe = (DBProxyName: string, Status = 'available'): object => ({ DBProxyName, Status });
+  const calls = fakeAws({
+    DescribeDBProxies: answerInTurn(
+      { DBProxies: [describe('spare'), describe('new', 'creating'), describe('old', 'deleting')], Marker: 'next' },
+      { DBProxies: [describe('pool')] },
+    ),
+    DescribeDBProxyTargets: ({ DBProxyName }: { DBProxyName: string }) => ({
+      Targets: DBProxyName === 'spare' ? [] : [CLUSTER],
+    }),
+  });
+  expect(await createClient().list()).toEqual(['pool']);
+  expect(listInputs(calls, 'DescribeDBProxies')).toEqual([{}, { Marker: 'next' }]);
+});
