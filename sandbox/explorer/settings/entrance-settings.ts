@@ -31,7 +31,8 @@ export const ENTRANCE_SETTINGS = {
     isDrawnLast: true,
     // The further entrances have no CDN before them, which closed load balancers need.
     fits: (value: unknown, setup: Settings): boolean =>
-      ['trafficDriver', 'foreignDns', 'servesBoth', 'closed', 'lambda'].every((key) => !(key in setup)) &&
+      ['foreignDns', 'servesBoth', 'closed', 'lambda'].every((key) => !(key in setup)) &&
+      (!('trafficDriver' in setup) || (setup['trafficDriver'] === 'cloudflare' && value !== 'omitted')) &&
       setup['traffic'] !== 'multivalue' &&
       (value !== 'omitted' || canFindOmitted(setup)),
     configure: (config: Config, value: unknown): Config =>

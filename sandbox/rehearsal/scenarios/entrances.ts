@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import type { Entrance } from '../../../core/base/config/traffic.ts';
-import { requireZone } from '../../../core/base/config/traffic-zone.ts';
+import { type CloudflareTraffic, isAtCloudflare, requireZone } from '../../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { changeShop } from './aws.ts';
 
@@ -11,12 +11,16 @@ const RECORDS = ['api.example.org', 'admin.example.com', 'files.example.org', 'h
  * example.org have a hosted zone of their own, and the others share the main one's. Only `admin` lacks a health endpoint.
  */
 export function buildEntrances(shop: ApplicationConfig, count: number): Entrance[] {
-  const traffic = requireZone(shop.traffic);
+  const { traffic } = shop;
   const mainDomain = traffic.record.split('.').slice(-2).join('.');
   return RECORDS.slice(0, count).map((name) => {
     const record = name.replace('example.com', mainDomain);
     const [label] = record.split('.');
-    const buildTarget = (side: Side) => ({ ...traffic[side], target: `${label}-1.${shop[side]}.elb.amazonaws.com` });
+    const buildTarget = (side: Side) => ({
+      zoneId: '',
+      ...traffic[side],
+      target: `${label}-1.${shop[side]}.elb.amazonaws.com`,
+    });
     return {
       record,
       names: [],
@@ -29,6 +33,17 @@ export function buildEntrances(shop: ApplicationConfig, count: number): Entrance
     };
   });
 }
+
+/** The same entrances at Cloudflare, where example.org has a zone of its own too. */
+const buildCloudflareEntrances = (shop: ApplicationConfig, count: number): CloudflareTraffic['entrances'] =>
+  buildEntrances(shop, count).map(({ record, names, home, standby, healthUrl, hostedZoneId }) => ({
+    record,
+    names,
+    home: { target: home.target },
+    standby: { target: standby.target },
+    ...(healthUrl && { healthUrl }),
+    ...(hostedZoneId && { zoneId: 'b'.repeat(32) }),
+  }));
 
 /** Adds the service `api`, a small copy of the shop's ECS service behind a load balancer, if it has one. */
 export function withApiService(shop: ApplicationConfig): ApplicationConfig {
@@ -55,5 +70,7 @@ export const withEntrances =
   (config: Config): Config =>
     changeShop(config, (shop) => ({
       ...withApiService(shop),
-      traffic: { ...requireZone(shop.traffic), entrances: buildEntrances(shop, count) },
+      traffic: isAtCloudflare(shop.traffic)
+        ? { ...shop.traffic, entrances: buildCloudflareEntrances(shop, count) }
+        : { ...requireZone(shop.traffic), entrances: buildEntrances(shop, count) },
     }));

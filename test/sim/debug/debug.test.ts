@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { serializeListedWords } from '../../../cli/debug/words.ts';
 import { teamOf } from '../../../sandbox/rehearsal/scenarios/own-team.ts';
+import { CLOUDFLARE_TOKENS } from '../../../sandbox/world/cloudflare.ts';
 import { withoutModes } from '../../../sandbox/world/modes.ts';
 import type { CallRecord } from '../../../simulator/aws/faults.ts';
 import { parseConfigOrThrow } from '../small-file.ts';
@@ -11,7 +12,8 @@ import { CALLER, runDebug } from './run-debug.ts';
 
 const EXAMPLES = ['muster.yaml', ...readdirSync('examples/configs').map((file) => `examples/configs/${file}`)];
 /** Numbers, addresses, AWS's ids and time zones have no room for a marker. The test looks for these texts themselves. */
-const NO_ROOM_PATTERN = /^([\d.]+|[\da-f-]{36}|(subnet|sg)-[\da-f]+|arn:aws:globalaccelerator:.+|Europe\/\w+)$/;
+const NO_ROOM_PATTERN =
+  /^([\d.]+|[\da-f-]{36}|[\da-f]{32}|(subnet|sg)-[\da-f]+|arn:aws:globalaccelerator:.+|Europe\/\w+)$/;
 const PRIVATE_PATTERN = new RegExp(`${MARKER}|\\d{12}|arn:|amazonaws`, 'i');
 const ARN = `arn:aws:sts::444455556666:assumed-role/${MARKER}/Order${MARKER}`;
 const DENIAL = `User: ${ARN} is not authorized to perform: cloudwatch:PutMetricAlarm on resource: ${MARKER} with an explicit deny in a service control policy`;
@@ -61,6 +63,7 @@ test.each(EXAMPLES)('the debug file of %s has no marker and no account', SLOW, a
 
   expect(text).not.toMatch(PRIVATE_PATTERN);
   expect(unmarked.filter((one) => text.includes(one))).toEqual([]);
+  expect(text).not.toContain(CLOUDFLARE_TOKENS.write);
   expect(text).not.toContain('notRead');
   expect([status, printed]).toEqual([0, expect.stringContaining('with 1 operation and')]);
 
