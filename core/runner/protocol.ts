@@ -1,4 +1,5 @@
 import type { StepId } from '../base/step-rules.ts';
+import type { SwitchTrial } from '../traffic/switch-trial.ts';
 
 /** The state machine's input for a step function. Everything else is in the ledger. */
 export interface StepInput {
@@ -14,7 +15,7 @@ export interface StepInput {
    * Marks a trial invocation, which only tests the function's access: to the ledger in the self-test, or to a flag's
    * bucket or to a zone in another account if there is no operation.
    */
-  readonly trial?: { readonly bucket?: string; readonly zone?: ZoneTrial };
+  readonly trial?: SwitchTrial;
   /** Only for the function `crashed`: the error that Step Functions caught after its retries. */
   readonly error?: { readonly Error: string; readonly Cause?: string };
 }
@@ -28,10 +29,4 @@ export interface StepResult {
   readonly status: 'done' | 'again' | 'ask' | 'stop';
   /** Whole seconds, at least 1; used with `again`. */
   readonly wait_s: number;
-}
-
-/** The entrance whose names a trial pretends to change. */
-export interface ZoneTrial {
-  readonly application: string;
-  readonly record: string;
 }

@@ -2,7 +2,12 @@ import * as v from 'valibot';
 import { getDeployedFunctionName } from '../base/names.ts';
 import { type ReadAws, ReadError } from '../checks/check.ts';
 import { RESTORE_FIX } from '../checks/own-rights.ts';
-import type { StepInput } from '../runner/protocol.ts';
+
+/** What to try: a write to a flag's bucket, or a change of an entrance's names. */
+export interface SwitchTrial {
+  readonly bucket?: string;
+  readonly zone?: { readonly application: string; readonly record: string };
+}
 
 const TrialResultSchema = v.object({
   /** What was refused, and why. */
@@ -28,7 +33,7 @@ const TrialResponse = v.object({
 export async function askSwitchTrial(
   read: ReadAws,
   region: string,
-  trial: StepInput['trial'],
+  trial: SwitchTrial,
 ): Promise<TrialResult['refusal']> {
   const { FunctionError, Payload } = await read({
     action: 'lambda:InvokeFunction',

@@ -1,6 +1,5 @@
-import type { ApplicationConfig, Config, TrafficConfig } from '../../core/base/config/schema.ts';
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { hasZone } from '../../core/base/config/traffic-zone.ts';
-import { listZoneRoles, toWriteRole } from '../../core/base/config/zone-roles.ts';
 import type { FaultOf } from '../../simulator/aws/latency.ts';
 import { failCalls } from './api-faults.ts';
 import { denyCall } from './denied-reads.ts';
@@ -24,10 +23,6 @@ export const withZoneRole = (config: Config): Config => ({
   ...config,
   applications: Object.fromEntries(Object.entries(config.applications).map(([name, app]) => [name, moveMainZone(app)])),
 });
-
-/** Only the strategy `record` has roles that change a zone. */
-export const listWriteRoles = (traffic: TrafficConfig): readonly string[] =>
-  traffic.strategy === 'record' ? listZoneRoles(traffic).map(toWriteRole) : [];
 
 /** The ways in which a zone's role fails. Each returns a function that ends the fault. */
 export const ZONE_ROLE_FAULTS = {

@@ -1,9 +1,8 @@
 import { escapeRecordName, listRecordNames } from '../../../core/aws/alias.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { mayMove } from '../../../core/base/mode.ts';
-import type { ZoneTrial } from '../../../core/runner/protocol.ts';
 import { listForeignEntrances } from '../../../core/traffic/record/rules.ts';
-import type { TrialResult } from '../../../core/traffic/switch-trial.ts';
+import type { SwitchTrial, TrialResult } from '../../../core/traffic/switch-trial.ts';
 import { ENTRANCE_RETRY, readRecordSets, writeRecordSets } from '../../aws/records.ts';
 import { isAccessDenied, toCallFailure } from '../../base/errors.ts';
 import { isZoneRoleError } from '../../base/zone-role-error.ts';
@@ -14,7 +13,7 @@ import { isZoneRoleError } from '../../base/zone-role-error.ts';
  */
 export async function tryZoneChange(
   { applications }: Config,
-  { application, record }: ZoneTrial,
+  { application, record }: NonNullable<SwitchTrial['zone']>,
 ): Promise<TrialResult> {
   const app = applications[application];
   const traffic = app && mayMove(app) && listForeignEntrances(app.traffic).find((one) => one.record === record);

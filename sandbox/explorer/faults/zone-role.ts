@@ -1,6 +1,7 @@
 import type { TrafficConfig } from '../../../core/base/config/schema.ts';
 import { listZoneRoles } from '../../../core/base/config/zone-roles.ts';
-import { listWriteRoles, ZONE_ROLE_FAULTS } from '../../world/zone-role.ts';
+import { listWriteRoles } from '../../world/accounts.ts';
+import { ZONE_ROLE_FAULTS } from '../../world/zone-role.ts';
 import type { Trouble } from '../stage.ts';
 
 type ListRoles = (traffic: TrafficConfig) => readonly string[];
