@@ -24,9 +24,7 @@ export interface Cloudflare extends Host {
   readonly host: string;
   /** The zones in which every token has lost a right. */
   readonly revoked: Map<string, 'write' | 'read'>;
-  /** When the token's calls arrived, also the refused ones. */
-  readonly calledAt_ms: readonly number[];
-  /** Returns the most calls in any five minutes. */
+  /** Returns the most calls in any five minutes, with the refused ones. */
   countPeak(): number;
   /** Another program uses up the limit again and again. Returns what ends the last block. */
   exhaust(): () => void;
@@ -132,7 +130,6 @@ export function createCloudflare(config: Config, names: SwitchStandIns['foreignN
     host: CLOUDFLARE_HOST,
     region: 'cloudflare',
     revoked,
-    calledAt_ms,
     exhaust: () => {
       blockUntil(Number.POSITIVE_INFINITY);
       return () => blockUntil(0);
