@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { known } from '../../../../core/base/observed.ts';
-import { countTargetChecks } from '../../../../core/plan/health/count-checks.ts';
+import { countTargetChecks, NO_TASK_CODE } from '../../../../core/plan/health/count-checks.ts';
 import type { HealthAnswer, Placement } from '../../../../core/plan/placement/placement.ts';
 import { getShop } from '../../fixture.ts';
 import { buildCountedPlacement, HOME, STANDBY, withRegion } from '../../placements.ts';
@@ -37,4 +37,13 @@ test('without tasks, the load balancer’s 404 counts, and that of a proxy does 
   const isCounted = (answer: HealthAnswer): boolean =>
     countTargetChecks(app, rejectIn(withRegion(warm, STANDBY, { services }), STANDBY, answer), STANDBY).known;
   expect([isCounted({ ...REJECTED, isRejectedByBalancer: true }), isCounted(REJECTED)]).toEqual([true, false]);
+});
+
+test('tasks that are being stopped count as none', () => {
+  const warm = buildCountedPlacement(10, 10);
+  const services = { web: { ...known({ desired: 0, running: 1 }), at: warm.at } };
+  const answer: HealthAnswer = { result: 'failing', detail: 'HTTP 503', checks: { ok: 0, of: 10 } };
+  const placement = rejectIn(withRegion(warm, STANDBY, { services }), STANDBY, answer);
+
+  expect(countTargetChecks(getShop(), placement, STANDBY)).toMatchObject({ known: false, code: NO_TASK_CODE });
 });
