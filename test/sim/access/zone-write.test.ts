@@ -10,7 +10,7 @@ import { getFunctionGrants } from '../../../infra/grants.ts';
 import { failRds } from '../../../sandbox/explorer/faults/faults.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
-import { failCalls } from '../../../sandbox/world/api-faults.ts';
+import { type ApiFault, failCalls } from '../../../sandbox/world/api-faults.ts';
 import { withZoneRole, ZONE_ROLE, ZONE_ROLE_FAULTS } from '../../../sandbox/world/zone-role.ts';
 import { evaluate, type Statement } from '../../../simulator/aws/policy-evaluator.ts';
 import { listNeeds } from '../../infra/recorded-calls.ts';
@@ -164,11 +164,11 @@ test('a rescue keeps the writer at home while the role is known to be revoked', 
   expect(brokenRules).toEqual([]);
 });
 
-test.each([
-  ['sts', 'rescue'],
-  ['sts', 'planned move'],
-  ['route-53', 'rescue'],
-])('%s is silent for five minutes in the middle of a %s, which then ends without people', async (service, move) => {
+test.each<[string, string, Omit<ApiFault, 'how'>]>([
+  ['STS', 'planned move', { service: 'sts' }],
+  ['STS for the role that writes', 'rescue', { service: 'sts', isHit: ({ input }) => input['RoleArn'] === WRITE_ROLE }],
+  ['Route 53', 'rescue', { service: 'route-53' }],
+])('%s is silent for five minutes in the middle of a %s, which then ends without people', async (api, move, calls) => {
   const config = changeShop(SHOP, (shop) => ({ ...shop, traffic: { ...shop.traffic, early: false } }));
   const brokenRules = await tellStory(config, async (story) => {
     if (move === 'rescue') {
@@ -179,9 +179,9 @@ test.each([
     await story.attendUntil(({ steps }) => Boolean(steps.get('promote-database')?.acts.length));
     // A warm function still has the sessions of readiness's trial.
     story.world.lambda.find('us-west-2', 'muster-step-switch-traffic')?.coolDown();
-    const heal = await story.begin(`${service} is silent`, {
+    const heal = await story.begin(`${api} is silent`, {
       hinders: ['routing'],
-      begin: ({ world }) => failCalls(world, { service, how: 'hang' }),
+      begin: ({ world }) => failCalls(world, { ...calls, how: 'hang' }),
     });
     await story.wait(5);
     expect(story.readUsers()).toEqual([expect.stringMatching(/^us-east-2/)]);
