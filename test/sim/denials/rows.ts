@@ -153,6 +153,12 @@ export const MOVES = {
   'rescue from a failing home': { play: leaveFailingHome },
   detach: { play: detach },
   'failback after a detach': { prepare: thenWait(detachProtected, 7), play: (story) => run(story, {}, 60) },
+  // A proxy's idle connections delay the deletion of the old database.
+  'failback after a long rebuild': {
+    prepare: thenWait(rescue, 7),
+    losesHome: true,
+    play: (story) => run(story, {}, 120),
+  },
   'failback with keep': { prepare: thenWait(strandUsers, 3), losesHome: true, play: keepHome },
   reprotect: {
     prepare: thenWait(rescue, 7),
@@ -181,7 +187,7 @@ export const ROWS: readonly Row[] = [
   ...cross(['CodeDeploy'], ['rescue from a failing home']),
   ...cross(['different versions'], ['detach', 'failback after a detach']),
   ...cross(['replica with jobs'], ['rescue from a failing home', 'failback with keep', 'reprotect', 'unfence']),
-  ...cross(['replica behind a proxy'], ['failback after a rescue']),
+  ...cross(['replica behind a proxy'], ['failback after a long rebuild']),
   ...cross(['functions with jobs'], ['live drill']),
   ...cross(['zone of another account'], ['promote', 'failback']),
   ...cross(['Cloudflare'], ['promote', 'rescue', 'failback']),
