@@ -210,9 +210,10 @@ export function collectWatchEvidence(
   const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result, checks }: Probe): boolean => result === 'ok' && !(checks && areChecksMixed(checks));
   const failed = probes.filter((probe) => !isOk(probe));
-  const working = probes.filter((probe) => isOk(probe) && !showsMaintenance(probe));
-
   const isAway = intendedRegion === app.standby;
+  const maintenanceAdvice = isAway ? undefined : findMaintenanceAdvice(listHomeParts(placement, app));
+  const working = probes.filter((probe) => isOk(probe) && !(maintenanceAdvice && showsMaintenance(probe)));
+
   const failingRegion = isAway ? undefined : findFailingRegion(placement, app);
   const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
     isTargetSilent(placement, app, region),
@@ -222,7 +223,6 @@ export function collectWatchEvidence(
   const repairs = describeRepairs(placement, app);
   const isOnlyApplicationFailing = !isAway && repairs === undefined && doesOnlyApplicationFailAtHome(placement, app);
   const writeAdvice = repairs ?? findWriteAdvice(placement, intendedRegion);
-  const maintenanceAdvice = isAway ? undefined : findMaintenanceAdvice(listHomeParts(placement, app));
   const hasFailedCheck =
     evaluateHomePart('frontDoor', probes) !== 'healthy' && findFailedChecks(placement, intendedRegion) !== undefined;
   const setBack = isAway ? describeSetBack(placement, app) : undefined;

@@ -60,7 +60,8 @@ async function observe(app: ApplicationConfig, zones: readonly ZoneState[], isCh
 
   const names = (await Promise.all(tried)).flat();
   const leadsTo = isBlocked(app, names) ? [] : listSides(names).map((side) => app[side]);
-  return { leadsTo, problems: listTexts(names, 'problem'), warnings: listTexts(names, 'warning') };
+  const settle_s = Math.max(0, ...names.map(({ settlesAt_ms = 0 }) => (settlesAt_ms - Date.now()) / 1000));
+  return { leadsTo, settle_s, problems: listTexts(names, 'problem'), warnings: listTexts(names, 'warning') };
 }
 
 async function set(app: ApplicationConfig, zones: readonly ZoneState[], event: SwitchSetEvent): Promise<SwitchAnswer> {

@@ -91,6 +91,10 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
 
       const observation = result.value;
       if (isAsPlanned(observation, move)) {
+        // Muster's own driver counts down from the records' last change, whoever made it.
+        if (isAtCloudflare(traffic) && observation.settle_s)
+          return { ...DONE_SWITCH_STATE, waitReason: 'Cloudflare’s proxy may still use its old setting' };
+
         const unhealthy = findUnhealthyRegion(observation, app.standby);
         const detailSuffix = (observation.problems ?? []).map((problem) => `; ${problem}`).join('');
         if (unhealthy === undefined) return { ...DONE_SWITCH_STATE, detailSuffix };

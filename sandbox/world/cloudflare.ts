@@ -76,6 +76,8 @@ export function createCloudflare(config: Config, names: SwitchStandIns['foreignN
   const records = listRecords(config);
   const revoked: Cloudflare['revoked'] = new Map();
   const calledAt_ms: number[] = [];
+  /** A change in the dashboard is dated by the first read that shows it. */
+  const modified = new Map<string, { readonly content: string; readonly at: string }>();
   let blockedUntil_ms = 0;
 
   const countCallsBefore = (end_ms: number): number =>
@@ -88,8 +90,11 @@ export function createCloudflare(config: Config, names: SwitchStandIns['foreignN
   const render = ({ app, entrance, name, id }: ZoneRecord): object => {
     const { region = app.home, isProxied: proxied = false, ...changed } = names.get(name) ?? {};
     const [content, ttl] = [entrance[getSide(app, region)].target, proxied ? 1 : entrance.ttl_s];
-    const at = '2026-01-01T00:00:00Z';
-    const rest = { proxiable: true, created_on: at, modified_on: at, meta: {}, settings: {}, comment: '', tags: [] };
+    const at = '2020-01-01T00:00:00Z';
+    const last = modified.get(name) ?? { content, at };
+    const modified_on = last.content === content ? last.at : new Date(clock.now_ms()).toISOString();
+    modified.set(name, { content, at: modified_on });
+    const rest = { proxiable: true, created_on: at, modified_on, meta: {}, settings: {}, comment: '', tags: [] };
     return { id, name, type: 'CNAME', content, proxied, ttl, ...rest, ...changed };
   };
 

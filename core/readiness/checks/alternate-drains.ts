@@ -33,9 +33,9 @@ async function checkAlternateDrain(context: CheckContext, regional: RegionalEcsS
     schema: listSchema('Attributes', v.object({ Key: v.string(), Value: v.optional(v.string()) })),
   });
   const delay = attributes.find(({ Key }) => Key === 'deregistration_delay.timeout_seconds')?.Value;
-  if (Number(delay) !== DEFAULT_DRAIN_S) return [];
+  if (Number(delay ?? 0) < DEFAULT_DRAIN_S) return [];
 
-  const what = `while the tasks of ${label} are in ${other.split('/')[1]}, users of a planned move wait 5 minutes for them to drain`;
+  const what = `while the tasks of ${label} are in ${other.split('/')[1]}, users of a planned move wait ${delay} s for them to drain`;
   const fix = `set the deregistration delay of ${other} to what your requests need, such as 30 s`;
   return [warn(`long-drain ${id}`, what, fix)];
 }

@@ -191,6 +191,8 @@ async function checkTargets(
       );
     if (getDatabaseRules(app).canProxyStandby)
       return fail(id, what, `aws rds register-db-proxy-targets ${proxyArgs} --db-cluster-identifiers ${database}`);
+    if (context.formerProxies?.includes(name))
+      return warn(id, what, `none is needed, but users of a promote wait while Muster registers ${database}`);
     return app.steps?.ready === undefined
       ? fail(id, what, REPLICA_FIX)
       : warn(id, what, `make sure that steps.ready registers ${database} after its promotion`);

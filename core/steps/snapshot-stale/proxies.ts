@@ -16,5 +16,7 @@ export function listFormerProxiesIn(region: string, operations: readonly Operati
     ({ plan, steps }) => plan.from === region && steps.get('promote-database')?.data !== undefined,
   );
   const since = operations.slice(0, left === -1 ? undefined : left).filter(({ plan }) => plan.to === region);
-  return [...new Set(since.flatMap(listFormerProxies))];
+  // People may have replaced that writer themselves.
+  const ofOldWriter = operations[left]?.facts.oldWriterProxies ?? [];
+  return [...new Set([...ofOldWriter, ...since.flatMap(listFormerProxies)])];
 }

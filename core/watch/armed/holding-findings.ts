@@ -58,7 +58,7 @@ function isFailedDeploymentIn({ checks, id }: Finding, region: string): boolean 
 
 /**
  * Returns the worst finding that holds an armed promote. An unanswered read of home never does, because home's APIs
- * often fail before home is lost. Neither does a zone's role, which no promote needs. Any other unknown result holds
+ * often fail before home is lost. Neither does a zone's role: `zone-write` fails if a promote needs it. Any other unknown result holds
  * unless it first appeared while home was lost.
  */
 export function findHoldingFinding(

@@ -33,7 +33,7 @@ export async function observeFailbackProxies(context: StepContext): Promise<Fail
         ({ health, leadsTo, name }) =>
           leadsTo === 'nothing' || (leadsTo === 'database' && health !== 'AVAILABLE' && former.includes(name)),
       )
-    : former.map((name) => ({ name, leadsTo: 'database', health: observed.why }) as const);
+    : names.map((name) => ({ name, leadsTo: 'database', health: observed.why }) as const);
   const findings = pending.map((proxy) => toFinding(proxy, app.home));
   return { formerProxies: pending.map(({ name }) => name), oldWriterProxies, findings };
 }

@@ -25,6 +25,7 @@ const CnameSchema = v.object({
   content: v.string(),
   proxied: v.optional(v.boolean(), false),
   ttl: v.number(),
+  modified_on: v.string(),
 });
 export type Cname = v.InferOutput<typeof CnameSchema>;
 

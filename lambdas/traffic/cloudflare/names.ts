@@ -11,12 +11,16 @@ export interface NameState {
   /** The application as if it had only this name's entrance. */
   readonly entrance: ApplicationConfig;
   readonly record?: { readonly id: string; readonly side: Side; readonly isProxied: boolean };
+  /** Until when the proxy may still use the old target, if no header can show that. */
+  readonly settlesAt_ms?: number;
   readonly problem?: string;
   readonly warning?: string;
 }
 
 /** Cloudflare stores an automatic TTL as 1. */
 const AUTOMATIC_TTL_S = 300;
+/** Cloudflare promises no time (docs/internals/aws-checks.md). */
+const PROXY_PROPAGATION_MS = 60_000;
 
 function evaluateName(name: string, entrance: ApplicationConfig, cnames: readonly Cname[]): NameState {
   const { traffic } = entrance;
@@ -27,6 +31,9 @@ function evaluateName(name: string, entrance: ApplicationConfig, cnames: readonl
     return { entrance, problem: `at Cloudflare, ${name} must be a CNAME to one of its two targets in muster.yaml` };
 
   const state = { entrance, record: { id: cname.id, side, isProxied: cname.proxied } };
+  if (cname.proxied && entrance.verify.regionHeader === undefined)
+    return { ...state, settlesAt_ms: Date.parse(cname.modified_on) + PROXY_PROPAGATION_MS };
+
   const [ttl_s, stated_s] = [cname.ttl === 1 ? AUTOMATIC_TTL_S : cname.ttl, getTrafficTtl_s(traffic)];
   if (cname.proxied || ttl_s <= stated_s) return state;
 

@@ -11,8 +11,14 @@ const { handler } = await import('../../../lambdas/functions/cloudflare.ts');
 const BASE = { version: 1, application: 'shop.example.com', name: 'traffic' } as const;
 const CHECK: SwitchEvent = { ...BASE, do: 'observe', regions: ['us-east-2', 'us-west-2'], isCheck: true };
 const SET: SwitchEvent = { ...BASE, do: 'set', from: 'us-east-2', to: 'us-west-2' };
-const RECORD = { id: '1', name: BASE.application, content: 'shop-a77.us-east-2.elb.amazonaws.com', ttl: 60 };
-const SOUND = { leadsTo: ['us-east-2'], problems: [], warnings: [] };
+const RECORD = {
+  id: '1',
+  name: BASE.application,
+  content: 'shop-a77.us-east-2.elb.amazonaws.com',
+  ttl: 60,
+  modified_on: '2020-01-01T00:00:00.12345Z',
+};
+const SOUND = { leadsTo: ['us-east-2'], settle_s: 0, problems: [], warnings: [] };
 
 const list = (record: object = RECORD): Response => Response.json({ success: true, result: [record] });
 const quote = (status: number): Response => Response.json({ success: false, errors: [{ message: TOKEN }] }, { status });

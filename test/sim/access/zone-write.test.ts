@@ -164,6 +164,26 @@ test('a rescue keeps the writer at home while the role is known to be revoked', 
   expect(brokenRules).toEqual([]);
 });
 
+test('a rescue keeps the writer at home while STS is silent, and goes on when it answers', async () => {
+  const brokenRules = await tellStory(SHOP, async (story) => {
+    const heal = await story.begin('STS is silent', {
+      hinders: ['routing'],
+      begin: ({ world }) => failCalls(world, { service: 'sts', how: 'hang' }),
+    });
+    story.setHomeServes(false);
+    await story.wait(3);
+    await story.ask('promote shop');
+    await story.attendUntil(({ steps }) => steps.has('preflight'));
+    await story.wait(3);
+    expect(story.world.calls.filter(({ action }) => action === 'FailoverGlobalCluster')).toEqual([]);
+
+    heal();
+    await story.people.attend('approve', 15);
+    expect(story.readUsers()).toEqual(['us-west-2 ok>us-west-2']);
+  });
+  expect(brokenRules).toEqual([]);
+});
+
 test.each<[string, string, Omit<ApiFault, 'how'>]>([
   ['STS', 'planned move', { service: 'sts' }],
   ['STS for the role that writes', 'rescue', { service: 'sts', isHit: ({ input }) => input['RoleArn'] === WRITE_ROLE }],

@@ -65,6 +65,7 @@ test.each<[string, readonly ShapeWord[], number]>([
 
 test.each([
   [300, true],
+  [600, true],
   [30, false],
 ])(
   'with blue/green and a delay of %i s, Muster leaves the empty group alone, and warns: %s',
@@ -73,8 +74,8 @@ test.each([
       sampleLoad(story.world);
       await story.wait(1);
       const readiness = await story.look('readiness shop');
-      expect(/are in shop-green, users of a planned move wait 5 minutes/.test(readiness)).toBe(isWarned);
-      if (!isWarned) return;
+      expect(readiness.includes(`are in shop-green, users of a planned move wait ${delay_s} s`)).toBe(isWarned);
+      if (delay_s !== 300) return;
 
       expect((await story.run('promote shop'))?.ended?.outcome).toBe('succeeded');
       expect(listDrainCalls(story)).toEqual([]);

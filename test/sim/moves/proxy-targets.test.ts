@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../core/operation/operation.ts';
+import { listFormerProxiesIn } from '../../../core/steps/snapshot-stale/proxies.ts';
 import { denyCall } from '../../../sandbox/world/denied-reads.ts';
 import { seedUsedProxy } from '../../../sandbox/world/proxies.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
@@ -62,6 +63,16 @@ test('a replica gets the proxy of the instance that it replaced, in both directi
   await expectCallsAllowed({ config: REPLICA, needed });
 });
 
+test('a standby that people replace after a failback gets its proxy back', async () => {
+  const tell = async (story: Story): Promise<void> => {
+    await rescue(story);
+    seedUsedProxy(story.app.config, 'standby', story.app.services);
+    await attendToEnd(story, 'failback shop');
+    expect(listFormerProxiesIn(STANDBY, story.listOperations().toReversed())).toEqual(['shop-b']);
+  };
+  expect(await tellStory(REPLICA, tell, BEHIND_PROXY)).toEqual([]);
+});
+
 test('a rebuilt Aurora cluster gets the old one’s proxy while users are still in the standby', async () => {
   const config = buildShape(['aurora-cluster', 'ecs', 'record']);
   let needed: readonly Needed[] = [];
@@ -104,6 +115,19 @@ test('a proxy that lost its target outside any operation gets it back before use
     await story.run('promote shop');
     story.app.services.rds.seedProxy(HOME, 'shop-a', 'available');
     expectUsersAfterProxy(story, await story.run('failback shop'), HOME, 'shop-a');
+    expect(story.readSlack()).not.toContain('home is ready');
+  };
+  expect(await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), tell, BEHIND_PROXY)).toEqual([]);
+});
+
+test('a proxy that cannot be read before a failback is not taken for sound', async () => {
+  const tell = async (story: Story): Promise<void> => {
+    await story.run('promote shop');
+    story.world.rules.push((call) => (call.action === 'DescribeDBProxyTargets' ? denyCall(call) : undefined));
+    await story.ask('failback shop');
+    await story.attendUntil(({ plan }) => plan.proxies !== undefined);
+    await story.wait(0.2);
+    expect(story.readSlack()).toMatch(/proxy shop-a in us-east-2 is not seen to reach its database/);
     expect(story.readSlack()).not.toContain('home is ready');
   };
   expect(await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), tell, BEHIND_PROXY)).toEqual([]);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { CloudflareTraffic } from '../../../core/base/config/traffic-zone.ts';
 import type { Operation } from '../../../core/operation/operation.ts';
-import { CLOUDFLARE_TOKENS } from '../../../sandbox/world/cloudflare.ts';
+import { CLOUDFLARE_TOKENS, pointNamesByHand } from '../../../sandbox/world/cloudflare.ts';
 import { expectCallsAllowed } from '../../infra/denied-calls.ts';
 import { listNeeds } from '../../infra/recorded-calls.ts';
 import { type Story, tellStory } from '../stories/story.ts';
@@ -68,6 +69,26 @@ test.each([true, false])(
     );
   },
 );
+
+test('the wait for the proxy counts from the change, also if people make it late in the dashboard', async () => {
+  const tell = async (story: Story) => {
+    story.setHomeServes(false);
+    await story.wait(2);
+    await story.ask('promote shop');
+    await story.begin('cloudflare-refuses-changes');
+    await story.attendUntil(({ steps }) => steps.get('switch-traffic')?.status === 'paused');
+    await story.wait(2);
+
+    const changedAt_ms = story.world.clock.now_ms();
+    const { traffic } = story.world.applications[0]?.config ?? expect.unreachable();
+    pointNamesByHand(traffic as CloudflareTraffic, story.world.switchStandIns.foreignNames, 'us-west-2');
+    await story.people.attend('approve', 15);
+    const { steps, ended } = story.listOperations().at(-1) ?? expect.unreachable();
+    expect([ended?.outcome, story.readUsers()]).toEqual(['succeeded', AWAY]);
+    expect(Date.parse(steps.get('switch-traffic')?.endedAt ?? '') - changedAt_ms).toBeGreaterThan(60_000);
+  };
+  expect(await tellStory(atCloudflare(['aurora', 'ecs'], { hasHeader: false }), tell, withProxy(true))).toEqual([]);
+});
 
 test('a revoked right is NOT READY, fails a drill, and holds a planned move before the writer', async () => {
   const broken = await tellStory(atCloudflare(['aurora', 'ecs']), async (story) => {
