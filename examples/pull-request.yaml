@@ -1,4 +1,4 @@
-# GitHub Actions for the repository of muster.yaml: each pull request rehearses the new configuration.
+# GitHub Actions for the repository of muster.yaml: each pull request rehearses the new configuration, and shows its plan.
 name: Muster
 on:
   pull_request:
@@ -24,6 +24,8 @@ jobs:
           aws-region: us-west-2
       - name: Is everything there that it names?
         run: npx --no-install muster doctor --before-deploy
+      - name: What would change?
+        run: npx --no-install muster setup --plan || [ $? -eq 3 ] # 3 means a difference
       - name: What Terraform deploys
         run: npx --no-install muster package --out muster
       - uses: actions/upload-artifact@v6

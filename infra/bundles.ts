@@ -41,6 +41,10 @@ export function embedConfigInBundle(source: string, config: Config | EksConfig):
   return source.replace(/^("use strict";)?/, (directive) => directive + declaration);
 }
 
+/** Reverses `embedConfigInBundle`, also for the bundle of an earlier release. Throws if it has no configuration. */
+export const findEmbeddedConfig = (bundle: string): Config =>
+  JSON.parse(/const MUSTER_CONFIG=([^";]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^";]*)*);/.exec(bundle)?.[1] ?? '');
+
 const rightsConstants = new WeakMap<Config, string>();
 
 /** Returns MUSTER_RIGHTS as a string literal of JSON, so that a function need not parse it during its cold start. */

@@ -11,13 +11,18 @@ export const formatRaisingNote = (name: string, app: ApplicationConfig): string 
 
 const DELETION_TEXT = 'It may also delete a stale copy of the database, after a snapshot and a separate approval';
 
-/** Returns a line for each application that says what its mode lets Muster do. */
+/** Returns the sentence that says what an application's mode lets Muster do. */
+export function formatModeRights(app: ApplicationConfig): string {
+  const rights = {
+    observe: 'watch, alert and plan, but not move it',
+    drill: 'test its standby, but not move it',
+    move: 'home' in app.database && isDeletable(app) ? `fail it over. ${DELETION_TEXT}` : 'fail it over',
+  }[getMode(app)];
+  return `Muster may ${rights}.`;
+}
+
 export const listModeLines = ({ applications }: Config): readonly string[] =>
-  Object.entries(applications).map(([name, app]) => {
-    const rights = {
-      observe: 'watch, alert and plan, but not move it',
-      drill: 'test its standby, but not move it',
-      move: 'home' in app.database && isDeletable(app) ? `fail it over. ${DELETION_TEXT}` : 'fail it over',
-    }[getMode(app)];
-    return `${name}: mode ${getMode(app)}${app.mode === undefined ? ' (the default)' : ''}. Muster may ${rights}.`;
-  });
+  Object.entries(applications).map(
+    ([name, app]) =>
+      `${name}: mode ${getMode(app)}${app.mode === undefined ? ' (the default)' : ''}. ${formatModeRights(app)}`,
+  );

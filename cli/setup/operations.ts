@@ -2,13 +2,22 @@ import { findIntendedRegion } from '../../core/operation/intent.ts';
 import { previewDeploy } from '../../lambdas/deploy-check/preview.ts';
 import { createLedger } from '../../lambdas/ledger/ledger.ts';
 import { toEnvironment } from '../doctor/deployment-target.ts';
-import { type SetupContext, SetupError } from './context.ts';
+import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
 import { listOwnStopTraffics } from './stacks.ts';
 
 /** Applies the rules of Muster's deploy check to every stack. Returns the applications whose flag keeps them away. */
-export async function requireNoOperation({ account, config, target }: SetupContext): Promise<readonly string[]> {
+export async function requireNoOperation(
+  { account, config, target }: SetupContext,
+  /** The rest of a plan whose first stacks are deployed. */
+  waiting: readonly string[] = [],
+): Promise<readonly string[]> {
   const environment = toEnvironment(target, account);
   const { decision, histories } = await previewDeploy({ config, environment, ledger: createLedger(environment) }, '');
+  if (!decision.isAllowed && waiting.length > 0)
+    throw new SetupError(
+      `an operation has begun, so ${waiting.join(', ')} must wait: let it end, ${RUN_AGAIN_HINT}`,
+      3,
+    );
   if (!decision.isAllowed) throw new SetupError(`setup stops here: the next stack is refused. ${decision.why}`);
 
   const away = histories.filter(({ operations }) => findIntendedRegion(operations) === target.region);

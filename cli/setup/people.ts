@@ -14,7 +14,6 @@ import type { InstalledSlackApp } from './secrets.ts';
 
 const INVITATION_TIMEOUT_MS = 600_000;
 const POLL_INTERVAL_MS = 3_000;
-const MAX_LISTED_MEMBERS = 30;
 
 export const hasUnnamedApprovers = ({ people }: Config): boolean =>
   Object.values(people).every(
@@ -70,8 +69,8 @@ export async function pickApprovers(
   };
   const listed = await listInChannel();
   printText(`\nMuster will show operations in ${channel.label} (${channel.id}). Its full members:`);
-  for (const one of listed.slice(0, MAX_LISTED_MEMBERS)) printText(`  ${one.label} (${one.id})  ${getName(one)}`);
-  if (listed.length > MAX_LISTED_MEMBERS) printText(`  and ${listed.length - MAX_LISTED_MEMBERS} more`);
+  // Slack's clients show display names, so this list is the only place to read another member's handle.
+  for (const one of listed) printText(`  ${one.label} (${one.id})  ${getName(one)}`);
 
   const quorum = config.approvals.promote.people;
   const picked = await promptUntilValid(
@@ -99,7 +98,7 @@ function requireApprovers(
     const member = members.find(({ id, label }) => word === id || word.toLowerCase() === label.toLowerCase());
     if (member === undefined)
       throw new UsageError(
-        `'${word}' is no @handle of a full member of the channel: correct it, or add them to the channel. For another channel, press Ctrl-C and add --channel NAME`,
+        `'${word}' is no @handle of a full member of the channel: copy it from the list, or add them to the channel. For another channel, press Ctrl-C and add --channel NAME`,
       );
     picked.add(member);
   }

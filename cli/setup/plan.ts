@@ -1,11 +1,8 @@
 import { createProgressLine, getLayout, printText } from '../../client/layout.ts';
+import type { Config } from '../../core/base/config/schema.ts';
 import { listIdentities, listPersonAccounts } from '../../core/base/people.ts';
 import { formatCdkCommand, formatDeployCommand } from '../../core/base/printed-commands.ts';
-import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { parseConfigFile } from '../../infra/config-file.ts';
-import { createDeploymentTarget } from '../../infra/deployment-target.ts';
-import { listChangingActions, unique } from '../../infra/grants/grant.ts';
-import { getApplicationGrants } from '../../infra/grants.ts';
 import { readTextFile } from '../../infra/user-file.ts';
 import { checkApplications } from '../doctor/applications.ts';
 import { evaluateFunctions } from '../doctor/deployment.ts';
@@ -17,9 +14,12 @@ import { formatDoctorReport } from '../doctor/report-text.ts';
 import { checkUpgrade } from '../doctor/upgrade.ts';
 import { checkDeployedVersion } from '../doctor/version.ts';
 import { formatFolder } from '../installed-cdk.ts';
+import { describeChanges } from './changes.ts';
 import { printFindings, RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
+import { tryReadDeployedConfig } from './deployed-config.ts';
 import { formatEdit } from './edit-config.ts';
 import { hasUnnamedApprovers } from './people.ts';
+import { formatRights, formatRightsChange } from './rights.ts';
 import { formatStackSize } from './stack-size.ts';
 import { lacksCheckId, listOwnersStacks, listOwnStopTraffics } from './stacks.ts';
 import type { Plan, Step } from './steps.ts';
@@ -40,12 +40,18 @@ export async function checkDraft({ configFile }: SetupContext): Promise<void> {
 
 /** With `isAgreed`, it does not repeat the rights and the other accounts. */
 export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boolean): Promise<void> {
-  const { account, configFile } = context;
+  const { account, config, configFile, target } = context;
   const { edits, steps, cwd, appArgs } = plan;
+  const main = isAgreed ? undefined : steps.find(({ kind }) => kind === 'main');
+  // A stack without a stamp may be between two templates, so that its functions differ.
+  const old = main?.deployed.stamp === undefined ? undefined : await tryReadDeployedConfig(target.region);
+  const changes = old && describeChanges(old, config);
   if (edits.length > 0) printText(`\nTo write into ${configFile}:\n  ${edits.map(formatEdit).join('\n  ')}`);
   if (!isAgreed && steps.some(({ kind }) => kind !== 'home')) {
     await printUpgradeSteps(context);
-    printPowers(context, plan.isNew);
+    if (old !== undefined)
+      printText(`${changes?.text}${formatRightsChange(old, config)}`.trimEnd() || '\nNo setting changes.');
+    else if (main !== undefined) printPowers(context, plan.isNew);
     for (const { account: owner, ids } of listOwnersStacks(context))
       printText(
         `\nSetup cannot deploy in account ${owner}. Its owner runs this with the same muster.yaml, before Muster if rights grow, and after it if they shrink:\n  ${ids.map((id) => formatDeployCommand(id, appArgs)).join('\n  ')}`,
@@ -56,16 +62,19 @@ export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boo
   for (const step of steps) {
     const { kind, id, region, deployed, commands } = step;
     const failure = /FAILED|ROLLBACK/.test(deployed.status ?? '') ? ` It is ${deployed.status}.` : '';
-    const reason = await formatReason(context, step);
+    const reason = await formatReason(context, step, old);
     printText(`${id} in ${region}: ${reason}.${failure}\n  ${commands.map(formatCdkCommand).join('\n  ')}`);
     if (kind === 'home' && deployed.isMissing) printFindings(await checkKeptHomeResources(account, region));
   }
+  // The plan may be longer than a screen.
+  if (changes?.warning) printText(changes.warning);
 }
 
 /** Before an upgrade, prints what the new version's checks find in the account, and the steps that no check can see. */
-async function printUpgradeSteps({ account, config, target }: SetupContext): Promise<void> {
+async function printUpgradeSteps({ account, config, flags, target }: SetupContext): Promise<void> {
   const steps = await checkUpgrade(config, target);
-  if (steps.length === 0) return;
+  // The checks may read the secret of verify.headers.
+  if (steps.length === 0 || flags.plan === true) return printFindings(steps);
 
   printText(
     '\nThis is an upgrade. Checking your applications with the new version, which may find new problems.\nThis leaves out denied reads and other accounts: npx --no-install muster doctor --before-deploy lists them.',
@@ -79,7 +88,11 @@ async function printUpgradeSteps({ account, config, target }: SetupContext): Pro
   printFindings(steps);
 }
 
-async function formatReason({ config, target }: SetupContext, { kind, deployed }: Step): Promise<string> {
+async function formatReason(
+  { config, target }: SetupContext,
+  { kind, deployed }: Step,
+  old: Config | undefined,
+): Promise<string> {
   const difference = 'its version or settings differ';
   if (kind === 'home') return `only it tells you if ${target.region} and Muster are lost`;
   if (kind === 'eks') return deployed.isMissing ? 'the services on EKS need it' : difference;
@@ -95,35 +108,27 @@ async function formatReason({ config, target }: SetupContext, { kind, deployed }
   if (deployed.isMissing) return `Muster is not deployed in ${target.region}`;
 
   const functions = await listDeployedFunctions(target.region);
-  const findings = [...checkDeployedVersion(functions), ...evaluateFunctions(config, target.region, functions)];
+  const findings = [
+    ...checkDeployedVersion(functions),
+    ...(old ? [] : evaluateFunctions(config, target.region, functions)),
+  ];
   return findings.flatMap(({ status, what }) => (status === 'ok' ? [] : what)).join('; ') || difference;
 }
 
 /** Prints what Muster may do after the deployment, and who can tell it to. */
 function printPowers(context: SetupContext, isNew: boolean): void {
   const { config, configFile } = context;
+  if (!isNew)
+    printText(
+      '\nThe deployed configuration is not known: its stack is too old or has failed, or lambda:GetFunction or the download did. So this shows the result, and not the change.',
+    );
   const approvers = listIdentities(config).filter(({ approver }) => approver);
   const peopleText = hasUnnamedApprovers(config)
     ? "Setup deploys it a second time, with Slack's ids and the approvers that you pick."
     : `Approvers:\n  ${approvers.map((one) => `${one.name}: ${listPersonAccounts(one).join(', ')}`).join('\n  ')}`;
-  printText(
-    ['', ...listModeLines(config), formatChangingRights(context), formatStackSize(config), peopleText].join('\n'),
-  );
+  printText(['', ...listModeLines(config), formatRights(config), formatStackSize(config), peopleText].join('\n'));
   if (isNew && config.deployment.protected)
     printText(
       `If this deployment fails, it cannot be removed: first set deployment.protected: false in ${configFile}.`,
     );
-}
-
-/** Returns what the deployment may change in the applications. It replaces CDK's table of all IAM statements. */
-function formatChangingRights({ config }: SetupContext): string {
-  const target = createDeploymentTarget(config);
-  const grants = MAIN_FUNCTIONS.flatMap(({ name }) => getApplicationGrants(name, target));
-  const actions = unique(grants.flatMap(listChangingActions)).toSorted();
-  if (actions.length === 0) return 'Its roles can change nothing in your applications.';
-  const bounds = actions.includes('application-autoscaling:RegisterScalableTarget')
-    ? '\nIAM cannot narrow the right to set scaling bounds: it covers every ECS service of the region.'
-    : '';
-  return `Its roles get these rights to change your applications: ${actions.join(', ')}.${bounds}
-All rights: docs/reference/security.md#rights-that-change-an-application, or ${formatCdkCommand(['diff', 'Muster'])}.`;
 }

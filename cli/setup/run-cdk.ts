@@ -15,7 +15,13 @@ export async function runCdk(args: readonly string[], cwd: string, region: strin
   // Set AWS_REGION, because CDK would otherwise call STS in us-east-1, which may be the lost region.
   // With CDK_CI, CDK prints only errors to stderr, so reading them leaves its questions and tables in order.
   const env = { ...safeEnv, PATH: getCdkSearchPath(cwd), AWS_REGION: region, CDK_CI: 'true' };
-  const child = spawn('cdk', args, { cwd, env, stdio: ['inherit', 'inherit', 'pipe'] });
+  // Beside keys in the environment, the SDK prefers AWS_PROFILE, and CDK prefers the keys.
+  const { AWS_PROFILE: profile, AWS_ACCESS_KEY_ID: keyId } = process.env;
+  const child = spawn('cdk', profile && keyId ? [...args, '--profile', profile] : args, {
+    cwd,
+    env,
+    stdio: ['inherit', 'inherit', 'pipe'],
+  });
   let errorText = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     errorText += text;
@@ -27,6 +33,10 @@ export async function runCdk(args: readonly string[], cwd: string, region: strin
     );
   });
   if (status === 0) return;
+  if (errorText.includes('No stacks match'))
+    throw new SetupError(
+      `the app of cdk.json lacks Muster's stacks: call addMuster in it (docs/reference/deployment.md#in-your-own-cdk-app), or move muster.yaml into a folder of its own, ${RUN_AGAIN_HINT}`,
+    );
   const limit_mb = MEMORY_REFUSAL_PATTERN.exec(errorText)?.[1];
   const advice =
     limit_mb === undefined

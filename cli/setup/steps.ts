@@ -54,7 +54,9 @@ export async function planSteps(unedited: SetupContext, wanted: readonly KeyEdit
 
   const isNew = findReceiver(await listDeployedFunctions(target.region)) === undefined;
   const differing = listDifferingStacks(file.config, stacks);
-  const away = isNew || differing.every(({ kind }) => kind === 'home') ? [] : await requireNoOperation(context);
+  // ReadOnlyAccess cannot read the ledger, and an operation of today says nothing about a pull request.
+  const isChecked = !isNew && flags.plan !== true && differing.some(({ kind }) => kind !== 'home');
+  const away = isChecked ? await requireNoOperation(context) : [];
   const others = differing.filter(({ kind }) => kind !== 'stop');
   const isStopHeld = others.length < differing.length && (await holdStop(context, away));
   const due = isStopHeld ? others : differing;

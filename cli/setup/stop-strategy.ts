@@ -5,6 +5,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { mayMove } from '../../core/base/mode.ts';
 import { formatRaiseCommand } from '../../core/base/printed-commands.ts';
 import { runCheck } from '../../core/checks/run.ts';
+import { listOwnStacks } from '../../core/deploy-check/own-stacks.ts';
 import { needsHomeCheck } from '../../core/traffic/record/needs-home.ts';
 import { formatStopAdvice, maySetupChangeStrategy } from '../../core/traffic/record/stop-advice.ts';
 import { listFailoverPairBlockers, type StopTraffic } from '../../core/traffic/stop/pair.ts';
@@ -13,6 +14,8 @@ import { createDoctorReader } from '../doctor/checks.ts';
 import type { SetupContext } from './context.ts';
 import type { KeyEdit } from './edit-config.ts';
 import { readLiveSets } from './records.ts';
+import { readSettledStack } from './stack-state.ts';
+import { lacksCheckId } from './stacks.ts';
 
 /** Returns the edits that give an application the strategy `stop` if `needs-home` would fail, or notes what is left. */
 export async function planStop(
@@ -53,7 +56,13 @@ export async function planStop(
 }
 
 /** With `stop` and no failover pair, Muster cannot move users at all. So find out first whether the pair can follow. */
-async function findObstacle({ flags, prompt }: SetupContext, app: ApplicationConfig): Promise<string | undefined> {
+async function findObstacle(context: SetupContext, app: ApplicationConfig): Promise<string | undefined> {
+  const { config, flags, prompt } = context;
+  // The stack Stop serves all applications or none, and would create the team's bucket and health checks again.
+  const stop = listOwnStacks(config).find(({ kind }) => kind === 'stop');
+  if (stop !== undefined && !lacksCheckId(config) && (await readSettledStack(context, stop)).isMissing)
+    return 'Your own code has the health checks of `stop`: add one for it there (examples/stop.tf), and write its `traffic`';
+
   // The blockers read only the keys that both strategies have.
   for (const entrance of splitByEntrance(app.traffic as StopTraffic)) {
     const blockers = listFailoverPairBlockers(await readLiveSets(entrance), entrance);

@@ -4,14 +4,16 @@ import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
 import { toDeploymentTarget } from '../../../cli/doctor/doctor.ts';
 import { type SetupContext, SetupError } from '../../../cli/setup/context.ts';
-import { deployDifferences } from '../../../cli/setup/deploy.ts';
+import { deployDifferences, showDifferences } from '../../../cli/setup/deploy.ts';
 import { planMode } from '../../../cli/setup/mode.ts';
 import { UsageError } from '../../../cli/usage.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Mode } from '../../../core/base/mode.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { listOwnStacks } from '../../../core/deploy-check/own-stacks.ts';
+import { embedConfigInBundle } from '../../../infra/bundles.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
+import { zipFunction } from '../../../infra/terraform/zip.ts';
 import { clientError, type FakeAwsAnswer, type FakeAwsCall, fakeAws } from '../../lambdas/aws.ts';
 import { findOwnStack, getStackOutputs } from '../cdk-stand-in.ts';
 import { writeFileIn } from '../installed-cdk.ts';
@@ -101,6 +103,11 @@ export function openAccount(text: string, deployedText?: string) {
         return describeStack(id, listRuns().includes(`deploy ${id}`));
       },
       ListFunctions: () => ({ Functions: findDeployed('Muster') ? [{ FunctionName: 'muster-slack' }] : [] }),
+      GetFunction: () => {
+        const code = embedConfigInBundle('"use strict";f(MUSTER_CONFIG);', findDeployed('Muster') as Config);
+        const zip = Buffer.from(zipFunction(Buffer.from(code)));
+        return { Code: { Location: `data:application/zip;base64,${zip.toString('base64')}` } };
+      },
       ListResourceRecordSets: () => ({
         ResourceRecordSets: Object.values(parseOnce(read('muster.yaml')).applications).map(({ traffic }) => ({
           Name: `${traffic.record}.`,
@@ -141,7 +148,7 @@ export function openAccount(text: string, deployedText?: string) {
 
     const deploy = async (): Promise<number> => {
       const edits = mode ? await planMode(context, mode[0], mode.slice(1), 'arn:aws:iam::111122223333:user/ana') : [];
-      await deployDifferences(context, edits);
+      await (flags.plan ? showDifferences : deployDifferences)(context, edits);
       lines.push(...[...context.left].map(([what, todo]) => `left: ${what}: ${todo}`));
       return context.left.size === 0 ? 0 : 3;
     };

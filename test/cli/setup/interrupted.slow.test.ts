@@ -77,11 +77,13 @@ describe.each(CHANGES)('$name', ({ file, deployed, mode, order }) => {
     expect(first.runs).toEqual(toRuns(order.slice(0, doneCount + (run.refused ? 1 : 0))));
 
     // Muster has a right only if it had it before, or the plan has named it.
-    const shown = /rights to change your applications: (.*)\./.exec(first.said)?.[1]?.split(', ') ?? [];
+    const lists = first.said.matchAll(/rights to change your applications: (.*)\.|^ {2}\+ (.*?) on /gm);
+    const shown = [...lists].flatMap(([, all, added]) => (all ?? added ?? '').split(', '));
     const allowed = new Set([...listRights(before), ...shown]);
     const muster = account.findDeployed(MUSTER);
     expect(listRights(muster).filter((action) => !allowed.has(action))).toEqual([]);
-    const shownRank = MODES.indexOf(/pay: mode (\w+)/.exec(first.said)?.[1] ?? '');
+    const shownMode = /pay(?:: mode|\.mode: \w+ →) (\w+)/.exec(first.said)?.[1];
+    const shownRank = shownMode === undefined ? getRank(before) : MODES.indexOf(shownMode);
     for (const id of [EKS_HOME, EKS_STANDBY]) {
       const rank = getRank(account.findDeployed(id));
       expect(rank).toBeLessThanOrEqual(Math.max(getRank(before), shownRank));

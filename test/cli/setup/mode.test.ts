@@ -82,6 +82,7 @@ function open(applications: object, { sets = PLAIN, answers, yes = false }: Opti
   let now_ms = Date.now();
   const StatusReport = () => ({ Status: 'Failure: HTTP Status Code 404, Not Found.', CheckedTime: new Date(now_ms) });
   const calls = fakeAws({
+    DescribeStacks: { Stacks: [{ StackStatus: 'UPDATE_COMPLETE' }] },
     GetCallerIdentity: { Account: ACCOUNT, Arn: toArn('ana') },
     ListResourceRecordSets: sets instanceof Error ? sets : { ResourceRecordSets: sets },
     GetHealthCheck: {

@@ -1,0 +1,100 @@
+import { isDeepStrictEqual } from 'node:util';
+import { stringify } from 'yaml';
+import { colorText, getLayout } from '../../client/layout.ts';
+import { isMapping } from '../../core/base/config/key-paths.ts';
+import type { Config } from '../../core/base/config/schema.ts';
+import { getMode } from '../../core/base/mode.ts';
+import { listPersonAccounts } from '../../core/base/people.ts';
+import { withoutApplicationNames } from '../../core/config/application-names.ts';
+import { NOT_SHOWN_TEXT } from '../../core/config/secret-headers.ts';
+import { unique } from '../../infra/grants/grant.ts';
+import { formatModeRights } from '../doctor/mode.ts';
+
+interface Change {
+  readonly path: readonly string[];
+  readonly before: unknown;
+  readonly after: unknown;
+}
+
+/** The keys that say who may move production, and what Muster may do. */
+const AUTHORITY_PATTERN = /^(people|approvals|applications\.[^.]+\.(mode|approvers|approvals|armed))(\.|$)/;
+
+/** Returns a section of the plan, or nothing if it has no lines. */
+export const formatSection = (title: string, lines: readonly string[]): string =>
+  lines.length === 0 ? '' : `\n${title}\n  ${lines.join('\n  ')}\n`;
+
+/** Returns what differs between two configurations, removals first, and a last line that names those again. */
+export function describeChanges(deployed: Config, config: Config): { text: string; warning: string } {
+  const changes = listChanges(toComparable(deployed), toComparable(config), []);
+  const removals = changes.filter(({ path, after }) => after === undefined || (path[2] === 'approver' && !after));
+  const rest = changes.filter((change) => !removals.includes(change));
+  const isAuthority = ({ path }: Change): boolean => AUTHORITY_PATTERN.test(path.join('.'));
+  const format = (change: Change): string => formatChange(change, deployed, config);
+  const removes = colorText('REMOVES', 'red', getLayout());
+  const text = [
+    formatSection(`Compared with what is deployed, this ${removes}:`, removals.map(format)),
+    formatSection('It changes who may do what:', rest.filter(isAuthority).map(format)),
+    formatSection('It adds or changes:', rest.filter((change) => !isAuthority(change)).map(format)),
+  ].join('');
+
+  const lost = removals.map(({ path }) => path.join('.'));
+  return { text, warning: lost.length === 0 ? '' : `\nThis plan ${removes} ${lost.join(', ')}.` };
+}
+
+/** States each mode, because a deleted line `mode: drill` is no removal, but the right to move. */
+function toComparable(config: Config): unknown {
+  const written = withoutApplicationNames(config);
+  const applications = Object.entries(written.applications).map(([name, app]) => [
+    name,
+    { ...app, mode: getMode(app) },
+  ]);
+  return JSON.parse(JSON.stringify({ ...written, applications: Object.fromEntries(applications) }));
+}
+
+function listChanges(before: unknown, after: unknown, path: readonly string[]): readonly Change[] {
+  if (isDeepStrictEqual(before, after)) return [];
+  const [old, now] = [toEntries(before), toEntries(after)];
+  if (old === undefined || now === undefined) return [{ path, before, after }];
+
+  const [oldOrder, order] = [
+    [...old.keys()].filter((key) => now.has(key)),
+    [...now.keys()].filter((key) => old.has(key)),
+  ];
+  return [
+    ...unique([...old.keys(), ...now.keys()]).flatMap((key) => listChanges(old.get(key), now.get(key), [...path, key])),
+    ...(Array.isArray(before) ? listChanges(oldOrder, order, path) : []),
+  ];
+}
+
+/** A list goes by its items' names if it can, so that the removal of one service does not change all behind it. */
+function toEntries(value: unknown): ReadonlyMap<string, unknown> | undefined {
+  if (!Array.isArray(value)) return isMapping(value) ? new Map(Object.entries(value)) : undefined;
+  const named = new Map(value.flatMap((item) => (typeof item?.name === 'string' ? [[item.name, item] as const] : [])));
+  return named.size === value.length ? named : undefined;
+}
+
+function formatChange({ path, before, after }: Change, deployed: Config, config: Config): string {
+  const [section, name = '', key] = path;
+  const sign = after === undefined ? '-' : before === undefined ? '+' : '~';
+  const { applications, people } = after === undefined ? deployed : config;
+  const [app, person] = [section === 'applications' && applications[name], section === 'people' && people[name]];
+
+  const values = [before, after].flatMap((value) => (value === undefined ? [] : formatValue(path, value)));
+  const line = `${sign} ${path.join('.')}: `;
+  if (app && key === undefined)
+    return `${line}${after === undefined ? 'Muster will neither watch, drill nor move it' : `mode ${getMode(app)}. ${formatModeRights(app)}`}`;
+  if (app && key === 'mode') return `${line}${values.join(' → ')}. ${formatModeRights(app)}`;
+  if (person && (key === 'approver' || (key === undefined && person.approver)))
+    return `${line}${person.name} (${listPersonAccounts(person).join(', ')}) ${after ? 'becomes an' : 'is no longer an'} approver`;
+  return line + values.join(' → ');
+}
+
+/** A plan ends up in the logs of CI, which more people may read than the repository. */
+function formatValue(path: readonly string[], value: unknown): string {
+  const hide = (key: unknown, item: unknown): unknown => (key === 'externalId' ? NOT_SHOWN_TEXT : item);
+  return stringify(hide(path.at(-1), value), hide, {
+    collectionStyle: 'flow',
+    flowCollectionPadding: false,
+    lineWidth: 0,
+  }).trim();
+}
