@@ -35,7 +35,16 @@ export async function writeWholeFile(file: string, content: string | Uint8Array,
   }
 }
 
+/** Throws UsageError if `writeWholeFile` could not put its temporary file beside this one. */
+export async function requireReplaceable(file: string): Promise<void> {
+  const folder = dirname(await realpath(file));
+  await access(folder, constants.W_OK).catch(() => {
+    throw new UsageError(`${file} cannot be changed: you may not write in ${folder}`, 'Allow that, or work in a copy.');
+  });
+}
+
 async function replaceAtomically(file: string, content: string | Uint8Array, mode: number): Promise<void> {
+  await requireReplaceable(file);
   const tempFile = join(dirname(file), `.${basename(file)}.${process.pid}.part`);
   try {
     await writeFile(tempFile, content, { flag: 'wx', mode });

@@ -58,7 +58,15 @@ export async function promptUntilValid<T>(
   }
 }
 
-export const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer);
+/** An empty answer is a no. A typing error is not, because a no may discard all earlier answers. */
+export const promptYesOrNo = (prompt: Prompt, question: string): Promise<boolean> =>
+  promptUntilValid(
+    () => prompt(`${question} [y/N] `),
+    (answer) => {
+      if (!/^(y|yes|n|no|)$/i.test(answer)) throw new UsageError('answer y or n');
+      return /^y/i.test(answer);
+    },
+  );
 
 /** Prompts for one line. Throws PromptCancelled if the input closes first. */
 export async function readLine(terminal: Interface, question: string): Promise<string> {

@@ -34,8 +34,9 @@ export function mergeFindings(findings: readonly DoctorFinding[]): readonly Merg
     return {
       status: first.status,
       areas: [...new Set([first, ...others].map(({ area }) => area))],
-      what: mergeText('what') ?? first.what,
-      means: mergeText('means'),
+      // The placeholder suits a command, but not the subject of a sentence.
+      what: (mergeText('what') ?? first.what).replace(/^<application>/, 'each of them'),
+      means: mergeText('means')?.replaceAll('<application>', 'each of them'),
       todo: mergeText('todo'),
     };
   });

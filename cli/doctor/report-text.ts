@@ -12,6 +12,7 @@ const STATUSES: readonly FindingStatus[] = ['ok', 'skipped', 'warn', 'unknown', 
 
 const SIGNS = {
   ok: ['✓', 'green'],
+  notice: ['•', 'bold'],
   skipped: ['-', 'bold'],
   warn: ['!', 'yellow'],
   unknown: ['?', 'yellow'],
@@ -53,7 +54,7 @@ export function formatDoctorReport(
 /** Findings quote AWS, Slack and muster.yaml. Their text must neither add an escape nor begin a line, as a verdict does. */
 const cleanText = (text: string): string => removeControlCharacters(text).replaceAll('\n', '\n    ');
 
-function formatSign(status: FindingStatus, layout: Layout): string {
+function formatSign(status: keyof typeof SIGNS, layout: Layout): string {
   const [sign, color] = SIGNS[status];
   return colorText(sign, color, layout);
 }
@@ -67,7 +68,7 @@ const listSections = (findings: readonly DoctorFinding[], layout: Layout): reado
   [...groupBy(findings, ({ area }) => area)].map(([area, ofArea]) => [
     capitalize(area),
     ...ofArea.flatMap((finding) => [
-      `  ${formatSign(finding.status, layout)} ${cleanText(finding.what)}`,
+      `  ${formatSign(finding.isNotice ? 'notice' : finding.status, layout)} ${cleanText(finding.what)}`,
       ...listAdviceLines(finding.means, finding.todo),
     ]),
   ]);
@@ -75,7 +76,8 @@ const listSections = (findings: readonly DoctorFinding[], layout: Layout): reado
 function formatHeadline({ status, areas, what }: MergedFinding, layout: Layout): string {
   const names = areas.map(formatAreaName).join(', ');
   const label = what.startsWith(`${names} `) ? '' : `${names}: `;
-  return `  ${formatSign(status, layout)} ${cleanText(label + what)}`;
+  // Of the passed checks, only a notice has a headline. It need not be good news.
+  return `  ${formatSign(status === 'ok' ? 'notice' : status, layout)} ${cleanText(label + what)}`;
 }
 
 /** Lists each problem once. Problems with the same consequence stand together, and share its line. */

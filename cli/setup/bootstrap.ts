@@ -1,8 +1,8 @@
 import { paginateDescribeParameters, SSMClient } from '@aws-sdk/client-ssm';
 import { printText } from '../../client/layout.ts';
-import { formatCdkCommand } from '../../core/base/printed-commands.ts';
 import { createCliClientConfig, describeAwsError } from '../aws-account.ts';
 import { readAllPages } from '../discover/account/reader.ts';
+import { formatOwnCdkCommand } from './run-cdk.ts';
 
 const DEFAULT_QUALIFIER = 'hnb659fds';
 
@@ -30,7 +30,7 @@ export async function needsBootstrap(account: string, region: string): Promise<b
     printText(
       `\nNot checked: whether ${region} has a CDK bootstrap (ssm:DescribeParameters: ${describeAwsError(error).text}).`,
     );
-    printText(`If it has none, first run: ${formatCdkCommand(['bootstrap', `aws://${account}/${region}`])}`);
+    printText(`If it has none, first run: ${formatOwnCdkCommand(['bootstrap', `aws://${account}/${region}`])}`);
   }
   return false;
 }

@@ -23,11 +23,12 @@ export async function draftIfMissing(
   flags: DraftFlags,
   mode: Mode | undefined,
   prompt: Prompt | undefined,
+  names: readonly string[],
 ): Promise<void> {
   // A mistyped --config must not start a second Muster, and no one reviews a draft under --yes.
   const mayDraft = prompt !== undefined && flags.yes !== true && !args.some((word) => word.startsWith('--config'));
   const hasFile = await exists(flags.config);
-  if (hasFile || !mayDraft) return requireSameRegions(flags);
+  if (hasFile || !mayDraft) return requireSameRegions(flags, names);
 
   for (const side of ['home', 'standby'] as const) if (flags[side] !== undefined) requireKnownRegion(side, flags[side]);
   const identity = await checkCredentials(flags.standby ?? flags.home ?? (await getSignInRegion()));
@@ -42,11 +43,16 @@ export async function draftIfMissing(
   if (status !== 0) throw new SetupError(`nothing was deployed: see to what is named above, ${RUN_AGAIN_HINT}`);
 }
 
-/** The flags may stay in a command that is repeated, but they change no file. */
-async function requireSameRegions({ config: file, home, standby }: DraftFlags): Promise<void> {
+/** The flags may stay in a command that is repeated, but they change no file. Only a new application may have a new home. */
+async function requireSameRegions(
+  { config: file, home, standby }: DraftFlags,
+  names: readonly string[],
+): Promise<void> {
   if (home === undefined && standby === undefined) return;
-  const applications = Object.values((await readConfig(file)).applications);
-  if (applications.some((app) => app.home === (home ?? app.home) && app.standby === (standby ?? app.standby))) return;
+  const { applications } = await readConfig(file);
+  const isAdding = names.some((name) => !Object.hasOwn(applications, name));
+  const ofHome = Object.values(applications).filter((app) => isAdding || app.home === (home ?? app.home));
+  if (ofHome.some((app) => app.standby === (standby ?? app.standby))) return;
   throw new UsageError(`${file} has other regions: leave out --home and --standby, or delete it for a new draft`);
 }
 

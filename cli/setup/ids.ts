@@ -6,7 +6,7 @@ import { readTextFile } from '../../infra/user-file.ts';
 import { readConfig } from '../config-file.ts';
 import { writeWholeFile } from '../files.ts';
 import { type ConfiguredSlackId, findPlaceholderSlackIds, formatSlackIdKey } from '../placeholders.ts';
-import { isYes, promptUntilValid } from '../prompt.ts';
+import { promptUntilValid, promptYesOrNo } from '../prompt.ts';
 import { findSlackEntries, listActiveHumanMembers, listSlackChannels, type SlackDirectoryEntry } from '../slack-ids.ts';
 import { UsageError } from '../usage.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
@@ -130,7 +130,7 @@ async function confirmMatch(
   if (context.flags.yes === true) printText(`Found ${subject}: ${matchesText}.`);
   else {
     const prompt = requirePrompt(context, `add --yes to accept ${matchesText} as ${subject}`);
-    if (!isYes(await prompt(`Is ${subject} ${matchesText}? [y/N] `)))
+    if (!(await promptYesOrNo(prompt, `Is ${subject} ${matchesText}?`)))
       throw new UsageError(`${matchesText} is not ${subject}: ${fix}`);
   }
   return first;

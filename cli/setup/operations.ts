@@ -8,16 +8,13 @@ import { listOwnStopTraffics } from './stacks.ts';
 /** Applies the rules of Muster's deploy check to every stack. Returns the applications whose flag keeps them away. */
 export async function requireNoOperation(
   { account, config, target }: SetupContext,
-  /** The rest of a plan whose first stacks are deployed. */
+  /** What remains to do, if this run may have deployed a stack already. */
   waiting: readonly string[] = [],
 ): Promise<readonly string[]> {
   const environment = toEnvironment(target, account);
   const { decision, histories } = await previewDeploy({ config, environment, ledger: createLedger(environment) }, '');
   if (!decision.isAllowed && waiting.length > 0)
-    throw new SetupError(
-      `an operation has begun, so ${waiting.join(', ')} must wait: let it end, ${RUN_AGAIN_HINT}`,
-      3,
-    );
+    throw new SetupError(`an operation is open, so ${waiting.join(', ')} must wait: let it end, ${RUN_AGAIN_HINT}`, 3);
   if (!decision.isAllowed) throw new SetupError(`setup stops here: the next stack is refused. ${decision.why}`);
 
   const away = histories.filter(({ operations }) => findIntendedRegion(operations) === target.region);

@@ -3,6 +3,7 @@ import { formatOverrideCommand } from '../../core/base/printed-commands.ts';
 import { findReplacement } from '../../core/deploy-check/replacement.ts';
 import { formatFolder, resolveCdkApp } from '../installed-cdk.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
+import { addProfile } from './run-cdk.ts';
 
 /**
  * Throws if the deployed Muster belongs to another file. The deploy check would come too late: by then, setup has
@@ -21,6 +22,6 @@ export async function requireNoOtherMuster(
   const { what, todo, override } = replacement;
   const { cwd, appArgs } = await resolveCdkApp(configFile);
   throw new SetupError(
-    `nothing was changed: ${what}. Instead, ${todo}.\nTo replace it, run this${formatFolder(cwd)}, and then setup again with --secrets:\n  ${formatOverrideCommand([override], appArgs)}`,
+    `nothing was changed: ${what}. Instead, ${todo}.\nTo replace it, run this${formatFolder(cwd)}, and then setup again with --secrets:\n  ${formatOverrideCommand([override], addProfile(appArgs))}`,
   );
 }

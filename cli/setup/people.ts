@@ -75,7 +75,9 @@ export async function pickApprovers(
   const quorum = config.approvals.promote.people;
   const picked = await promptUntilValid(
     () =>
-      prompt(`Approvers in ${channel.label}, of whom any ${quorum} can move production (@handles; three are better): `),
+      prompt(
+        `Approvers in ${channel.label}, of whom any ${quorum} can move production (@handles or ids; three are better): `,
+      ),
     // The user may just have added someone to the channel.
     async (text) => requireApprovers(text, await listInChannel(), quorum),
   );
@@ -95,7 +97,8 @@ function requireApprovers(
 ): readonly SlackDirectoryEntry[] {
   const picked = new Set<SlackDirectoryEntry>();
   for (const word of text.match(/[^\s,]+/g) ?? []) {
-    const member = members.find(({ id, label }) => word === id || word.toLowerCase() === label.toLowerCase());
+    const handle = word.replace(/^@?/, '@').toLowerCase();
+    const member = members.find(({ id }) => id === word) ?? members.find(({ label }) => label.toLowerCase() === handle);
     if (member === undefined)
       throw new UsageError(
         `'${word}' is no @handle of a full member of the channel: copy it from the list, or add them to the channel. For another channel, press Ctrl-C and add --channel NAME`,

@@ -1,7 +1,7 @@
 import { createProgressLine, getLayout, printText } from '../../client/layout.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { listIdentities, listPersonAccounts } from '../../core/base/people.ts';
-import { formatCdkCommand, formatDeployCommand } from '../../core/base/printed-commands.ts';
+import { formatDeployCommand } from '../../core/base/printed-commands.ts';
 import { parseConfigFile } from '../../infra/config-file.ts';
 import { readTextFile } from '../../infra/user-file.ts';
 import { checkApplications } from '../doctor/applications.ts';
@@ -20,6 +20,7 @@ import { tryReadDeployedConfig } from './deployed-config.ts';
 import { formatEdit } from './edit-config.ts';
 import { hasUnnamedApprovers } from './people.ts';
 import { formatRights, formatRightsChange } from './rights.ts';
+import { formatOwnCdkCommand } from './run-cdk.ts';
 import { formatStackSize } from './stack-size.ts';
 import { lacksCheckId, listOwnersStacks, listOwnStopTraffics } from './stacks.ts';
 import type { Plan, Step } from './steps.ts';
@@ -63,7 +64,7 @@ export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boo
     const { kind, id, region, deployed, commands } = step;
     const failure = /FAILED|ROLLBACK/.test(deployed.status ?? '') ? ` It is ${deployed.status}.` : '';
     const reason = await formatReason(context, step, old);
-    printText(`${id} in ${region}: ${reason}.${failure}\n  ${commands.map(formatCdkCommand).join('\n  ')}`);
+    printText(`${id} in ${region}: ${reason}.${failure}\n  ${commands.map(formatOwnCdkCommand).join('\n  ')}`);
     if (kind === 'home' && deployed.isMissing) printFindings(await checkKeptHomeResources(account, region));
   }
   // The plan may be longer than a screen.

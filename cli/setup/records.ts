@@ -41,7 +41,7 @@ export async function offerFailoverPairs(context: SetupContext): Promise<boolean
       'it is not the pair that moves users: run setup at a terminal, without --yes, while they are at home',
     );
     if (prompt === undefined || flags.yes === true) continue;
-    const away = await requireNoOperation(context);
+    const away = await requireNoOperation(context, [what]);
     if (away.includes(name)) continue;
 
     printText(`\nThe live record of ${name} is not yet the failover pair with which Muster moves users.`);

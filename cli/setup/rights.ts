@@ -1,11 +1,11 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { groupBy } from '../../core/base/group-by.ts';
-import { formatCdkCommand } from '../../core/base/printed-commands.ts';
 import { MAIN_FUNCTIONS } from '../../core/flows/functions.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { type Grant, listChangingActions, unique } from '../../infra/grants/grant.ts';
 import { getApplicationGrants } from '../../infra/grants.ts';
 import { formatSection } from './changes.ts';
+import { formatOwnCdkCommand } from './run-cdk.ts';
 
 type Right = readonly [action: string, target: string];
 
@@ -21,7 +21,7 @@ export function formatRights(config: Config): string {
     ? '\nIAM cannot narrow the right to set scaling bounds: it covers every ECS service of the region.'
     : '';
   return `Its roles get these rights to change your applications: ${actions.join(', ')}.${bounds}
-All rights: docs/reference/security.md#rights-that-change-an-application, or ${formatCdkCommand(['diff', 'Muster'])}.`;
+All rights: docs/reference/security.md#rights-that-change-an-application, or ${formatOwnCdkCommand(['diff', 'Muster'])}.`;
 }
 
 /** Both sides are by this version's rules. So the rights that an upgrade itself adds are not among them. */
@@ -32,7 +32,7 @@ export function formatRightsChange(deployed: Config, config: Config): string {
   const old = before.map(([action, target]): Right => [action, kept.has(action) ? target : 'anything']);
   const lines = [...formatMissing('-', old, after), ...formatMissing('+', after, before)];
   return formatSection(
-    `Its rights to change your applications (${formatCdkCommand(['diff', 'Muster'])} has all):`,
+    `Its rights to change your applications (${formatOwnCdkCommand(['diff', 'Muster'])} has all):`,
     lines,
   );
 }

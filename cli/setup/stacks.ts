@@ -7,7 +7,7 @@ import { getEksStackId } from '../../core/compute/eks/names.ts';
 import { listOwnStacks, type OwnStack, STOP_STACK_ID } from '../../core/deploy-check/own-stacks.ts';
 import { listStopStrategyApplications } from '../../core/traffic/stop/rules.ts';
 import { describeAwsError } from '../aws-account.ts';
-import { type SetupContext, SetupError } from './context.ts';
+import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
 import type { KeyEdit } from './edit-config.ts';
 import { readSettledStack, type StackState } from './stack-state.ts';
 
@@ -22,6 +22,19 @@ export const listOwnStopTraffics = (config: Config) =>
 
 export const lacksCheckId = (config: Config): boolean =>
   listOwnStopTraffics(config).some(([, { healthCheckId }]) => isPendingCheckId(healthCheckId));
+
+export const OWN_CHECK_ADVICE = 'add its health check to your own code (examples/stop.tf), and write its `traffic`';
+
+/** The stack Stop serves all applications or none: it would create the team's bucket and health checks again. */
+export function requireOneCheckOwner(config: Config, stacks: readonly Stack[]): void {
+  const traffics = listOwnStopTraffics(config);
+  const [pending] = traffics.find(([, { healthCheckId }]) => isPendingCheckId(healthCheckId)) ?? [];
+  const [own] = traffics.find(([, { healthCheckId }]) => !isPendingCheckId(healthCheckId)) ?? [];
+  if (pending && own && stacks.some(({ kind, deployed }) => kind === 'stop' && deployed.isMissing))
+    throw new SetupError(
+      `${pending} has a pending health check, but the stack Stop would also replace that of ${own}, which it has not created. For ${pending}, ${OWN_CHECK_ADVICE}, ${RUN_AGAIN_HINT}`,
+    );
+}
 
 /** Reads the stacks that this run has not left yet. The outage of a home must not keep the others from being deployed. */
 export async function readStacks(context: SetupContext): Promise<readonly Stack[]> {

@@ -1,6 +1,5 @@
 import { splitByEntrance } from '../../core/base/config/entrances.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { formatCdkCommand } from '../../core/base/printed-commands.ts';
 import { listOwnStacks, STOP_STACK_ID } from '../../core/deploy-check/own-stacks.ts';
 import { listFailoverPairBlockers } from '../../core/traffic/stop/pair.ts';
 import { readTextFile } from '../../infra/user-file.ts';
@@ -12,13 +11,14 @@ import { applyEdits, type KeyEdit } from './edit-config.ts';
 import { requireNoOperation } from './operations.ts';
 import { hasUnnamedApprovers } from './people.ts';
 import { readLiveSets } from './records.ts';
-import { NO_APPROVAL_ARGS } from './run-cdk.ts';
+import { formatOwnCdkCommand, NO_APPROVAL_ARGS } from './run-cdk.ts';
 import {
   lacksCheckId,
   listCheckIdEdits,
   listDifferingStacks,
   listOwnStopTraffics,
   readStacks,
+  requireOneCheckOwner,
   type Stack,
 } from './stacks.ts';
 
@@ -46,6 +46,7 @@ export async function planSteps(unedited: SetupContext, wanted: readonly KeyEdit
   const wantedFile = applyEdits(oldText, wanted);
   const { config } = wantedFile;
   const stacks = await readStacks({ ...unedited, config });
+  requireOneCheckOwner(config, stacks);
   // A run may have ended between the stack Stop and the writing of its ids.
   const stop = stacks.find(({ kind, stamp, deployed }) => kind === 'stop' && deployed.stamp === stamp);
   const edits = [...wanted, ...(stop === undefined ? [] : listCheckIdEdits(config, stop.deployed))];
@@ -121,4 +122,4 @@ async function addCommands(
   return steps;
 }
 
-export const formatCommands = (commands: Step['commands']): string => commands.map(formatCdkCommand).join(' and ');
+export const formatCommands = (commands: Step['commands']): string => commands.map(formatOwnCdkCommand).join(' and ');

@@ -15,7 +15,7 @@ import type { SetupContext } from './context.ts';
 import type { KeyEdit } from './edit-config.ts';
 import { readLiveSets } from './records.ts';
 import { readSettledStack } from './stack-state.ts';
-import { lacksCheckId } from './stacks.ts';
+import { lacksCheckId, OWN_CHECK_ADVICE } from './stacks.ts';
 
 /** Returns the edits that give an application the strategy `stop` if `needs-home` would fail, or notes what is left. */
 export async function planStop(
@@ -42,7 +42,7 @@ export async function planStop(
   }
 
   printText(
-    `\n${name} needs the strategy stop, because its record cannot change while ${app.home} is lost. Setup asks separately before it replaces that record, and until then Muster cannot move users. If Terraform or CloudFormation owns the record, it must first forget it.`,
+    `\n${name} needs the strategy stop, because its record cannot change while ${app.home} is lost. Setup asks separately before it replaces that record, and until then Muster cannot move users. If Terraform or CloudFormation manages the record, first remove it there without deleting it.`,
   );
   // A new bucket could take the place of a deployed one in the stack, whose update would then fail.
   const [bucket = `muster-flags-${account}-${app.standby}`] = listFlagBuckets(filterConfigByAccount(config, undefined));
@@ -61,7 +61,7 @@ async function findObstacle(context: SetupContext, app: ApplicationConfig): Prom
   // The stack Stop serves all applications or none, and would create the team's bucket and health checks again.
   const stop = listOwnStacks(config).find(({ kind }) => kind === 'stop');
   if (stop !== undefined && !lacksCheckId(config) && (await readSettledStack(context, stop)).isMissing)
-    return 'Your own code has the health checks of `stop`: add one for it there (examples/stop.tf), and write its `traffic`';
+    return `Muster did not create your other health checks, so ${OWN_CHECK_ADVICE}`;
 
   // The blockers read only the keys that both strategies have.
   for (const entrance of splitByEntrance(app.traffic as StopTraffic)) {

@@ -60,7 +60,7 @@ describe.skipIf(!HAS_PSEUDO_TERMINAL)('two sound applications', () => {
   });
 
   test('the short report keeps the notices, and --verbose lists every finding of --json', async () => {
-    expect(piped.out.match(/^ {2}✓ .*/gm)).toEqual([
+    expect(piped.out.match(/^ {2}• .*/gm)).toEqual([
       expect.stringContaining('account 111122223333'),
       expect.stringContaining("Slack's request URL is https://"),
     ]);
@@ -68,7 +68,7 @@ describe.skipIf(!HAS_PSEUDO_TERMINAL)('two sound applications', () => {
     expect(json).not.toMatch(/isNotice|nextStep/);
     const { findings }: DoctorReport = JSON.parse(json);
     const verbose = (await cli.muster(['doctor', '--verbose'])).out;
-    expect(verbose.match(/^ {2}[✓!✗?-] /gm)).toHaveLength(findings.length);
+    expect(verbose.match(/^ {2}[✓•!✗?-] /gm)).toHaveLength(findings.length);
   });
 });
 

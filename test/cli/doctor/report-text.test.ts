@@ -18,7 +18,7 @@ test('the report counts what passed, keeps notices, and prints the problem of th
     skipped('secret', problem('E')),
   ]);
   expect(text.match(/^ {2}\S.*/gm)).toEqual([
-    '  ✓ credentials: account 1',
+    '  • credentials: account 1',
     '  - secret: E',
     '  ! shop: D',
     '  ? Slack: C',
@@ -40,14 +40,14 @@ test('a problem of several applications is printed once, and the next step names
     ['shop', 'docs'].map((name) =>
       bad(`application ${name}`, {
         what: `${name} is cold`,
-        means: 'see docs/operate.md',
+        means: `by its records, ${name} is not ready: see docs/operate.md`,
         todo: `type /dr drill ${name}`,
       }),
     ),
   );
   expect(text.split('\n').slice(0, 4)).toEqual([
-    '  ✗ shop, docs: <application> is cold',
-    '      means: see docs/operate.md',
+    '  ✗ shop, docs: each of them is cold',
+    '      means: by its records, each of them is not ready: see docs/operate.md',
     '      do:    type /dr drill <application>',
     '',
   ]);

@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { getMode } from '../../../core/base/mode.ts';
 import { buildFailoverPairSets, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
@@ -15,12 +15,26 @@ test.each([
     "'MemorySize' value failed to satisfy constraint: Member must have value less than or equal to 512 (Service: Lambda)",
     /Set deployment\.maxMemory_mb: 512, /,
   ],
-  ['muster-ledger already exists', /fix the cause that it names above/],
+  ['muster-ledger already exists', /fix the cause that it names above, then run the same command again$/],
+  ['No stacks match the name(s) Muster', /cdk\.json lacks Muster's stacks.*folder of its own.*addMuster/],
 ])('setup shows the error "%s" of CDK, and says what to do', async (text, advice) => {
   const printError = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const run = await openAccount(EDITED, EXAMPLE).setUp({ ...YES, refused: `deploy Muster\n${text}` });
   expect(run).toMatchObject({ status: 1, said: expect.stringMatching(advice) });
   expect(printError.mock.calls.join('')).toContain(text);
+});
+
+test.each([
+  ['prod', 'AKIAOTHER', ' --profile prod', ' --profile prod'],
+  ['prod', undefined, '', ' --profile prod'],
+  [undefined, 'AKIAOTHER', '', ''],
+])('with the profile %s and the key %s, CDK signs in as setup has', async (profile, key, passed, printed) => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('AWS_PROFILE', profile);
+  vi.stubEnv('AWS_ACCESS_KEY_ID', key);
+  const { calls, said } = await openAccount(EDITED, EXAMPLE).setUp({ answer: 'y' });
+  expect(calls).toEqual([`deploy Muster${passed}`]);
+  expect(said).toContain(`\n  npx cdk deploy Muster${printed}\n`);
 });
 
 describe('what CloudFormation says of a stack', () => {
@@ -117,6 +131,23 @@ describe('the stack Stop', () => {
     expect(await account.setUp(YES)).toMatchObject({ status: 0, runs: [] });
   });
 
+  const BESIDE_OWN = EXAMPLE.replace(
+    'strategy: record',
+    'strategy: stop\n      interval_s: 30\n      healthCheckId: pending-blog\n      flag: { bucket: muster-flag-usw2, key: blog/flag }',
+  );
+
+  test('it does not come for a pending id beside a team’s own health check', async () => {
+    const account = openAccount(BESIDE_OWN, EXAMPLE);
+    account.setStack('Stop');
+    const said = expect.stringMatching(/^blog has a pending health check.* that of shop.*examples\/stop\.tf/);
+    expect(await account.setUp({ answer: 'y' })).toMatchObject({ status: 1, runs: [], said });
+  });
+
+  test('it creates a further health check beside one of its own', async () => {
+    const run = await openAccount(BESIDE_OWN, EXAMPLE).setUp({ answer: 'y' });
+    expect(run).toMatchObject({ status: 0, runs: expect.arrayContaining(['deploy Stop', 'deploy Muster']) });
+  });
+
   test('a pending id puts it first, and Muster gets the id', async () => {
     const account = openAccount(PENDING, PENDING);
     account.setStack('Stop');
@@ -165,10 +196,24 @@ describe('live records that the stack Stop owns', () => {
 });
 
 describe('the yes', () => {
-  test.each(['', 'n', 'no', 'yes, but'])('the answer "%s" changes nothing', async (answer) => {
+  test.each(['', 'n', 'no'])('the answer "%s" changes nothing', async (answer) => {
     const account = openAccount(EXAMPLE, EXAMPLE);
     expect(await account.setUp({ mode: ['observe', 'blog'], answer })).toMatchObject({ status: 3, runs: [] });
     expect(account.readFile()).toBe(EXAMPLE);
+  });
+
+  test.each([
+    [['yse', 'y'], ['deploy Muster']],
+    [['yes, but', 'n'], []],
+  ])('a mistyped answer is asked for again: %j', async (answers, runs) => {
+    const answer = (): string => answers.shift() ?? expect.unreachable();
+    const run = await openAccount(EXAMPLE, EXAMPLE).setUp({ mode: ['observe', 'blog'], answer });
+    expect([run.runs, answers]).toEqual([runs, []]);
+  });
+
+  test('a no gets no advice to deploy in another way', async () => {
+    const said = expect.stringMatching(/\nnothing of this plan was done: answer yes, or add --yes$/);
+    expect(await openAccount(EDITED, EXAMPLE).setUp({ answer: 'n' })).toMatchObject({ status: 3, runs: [], said });
   });
 
   test('it does not cover an edit that was made while the question was open', async () => {
@@ -228,12 +273,29 @@ describe('--mode', () => {
     expect(account.readFile()).toBe(file);
   });
 
-  test('applications in different modes must be named', async () => {
-    const file = withModes('drill', 'observe');
+  test.each([
+    ['drill', 'observe', 'drill'],
+    ['drill', 'observe', 'move'],
+    ['move', 'observe', 'drill'],
+    ['move', 'observe', 'move'],
+    ['move', 'drill', 'move'],
+  ] as const)('applications in the modes %s and %s must be named to get %s', async (shop, blog, mode) => {
+    const file = withModes(shop, blog);
     const account = openAccount(file, file);
     const said = expect.stringContaining('different modes');
-    expect(await account.setUp({ ...YES, mode: ['drill'] })).toMatchObject({ status: 2, runs: [], said });
+    expect(await account.setUp({ ...YES, mode: [mode] })).toMatchObject({ status: 2, runs: [], said });
     expect(account.readFile()).toBe(file);
+  });
+
+  test.each([
+    ['drill', 'observe', 'observe'],
+    ['move', 'observe', 'observe'],
+    ['move', 'drill', 'observe'],
+    ['move', 'drill', 'drill'],
+  ] as const)('applications in the modes %s and %s go down to %s without a name', async (shop, blog, mode) => {
+    const account = openAccount(withModes(shop, blog), withModes(shop, blog));
+    await account.setUp({ ...YES, mode: [mode] });
+    expect(listModes(account.findDeployed('Muster'))).toEqual([mode, mode]);
   });
 
   test('it does not guess who owns the records of an application that it lowers', async () => {

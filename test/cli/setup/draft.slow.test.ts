@@ -105,12 +105,12 @@ test.each([
   expect(readFileSync('muster.yaml', 'utf8').match(/^ {4}mode: \w+/gm), said).toEqual([`    mode: ${mode}`]);
 });
 
-test('discover --out - takes the regions and the mode from muster.yaml', { timeout: 120_000 }, async () => {
+test('discover --out - takes the regions from muster.yaml, and drafts no mode move', { timeout: 120_000 }, async () => {
   const { home, standby, lines } = await enterAccount('aurora');
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   expect(await discoverCommand(['--out', '-'])).toBe(2);
 
-  const text = readFileSync(join(EXAMPLES, 'aurora.yaml'), 'utf8').replace(/^ {4}home:/m, '    mode: drill\n$&');
+  const text = readFileSync(join(EXAMPLES, 'aurora.yaml'), 'utf8').replace(/^ {4}home:/m, '    mode: move\n$&');
   writeFileSync('muster.yaml', text);
   expect(await discoverCommand(['--out', '-']), lines.join('\n')).toBe(1);
   const draft = write.mock.calls.join('');

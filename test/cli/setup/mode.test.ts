@@ -66,9 +66,10 @@ interface Options {
   /** Without answers there is no terminal. After the last one, the person presses Enter. */
   readonly answers?: (string | Error)[];
   readonly yes?: boolean;
+  readonly hasStopStack?: boolean;
 }
 
-function open(applications: object, { sets = PLAIN, answers, yes = false }: Options) {
+function open(applications: object, { sets = PLAIN, answers, yes = false, hasStopStack = true }: Options) {
   const folder = mkdtempSync(join(tmpdir(), 'muster-mode-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const people = Object.fromEntries(
@@ -82,7 +83,7 @@ function open(applications: object, { sets = PLAIN, answers, yes = false }: Opti
   let now_ms = Date.now();
   const StatusReport = () => ({ Status: 'Failure: HTTP Status Code 404, Not Found.', CheckedTime: new Date(now_ms) });
   const calls = fakeAws({
-    DescribeStacks: { Stacks: [{ StackStatus: 'UPDATE_COMPLETE' }] },
+    DescribeStacks: hasStopStack ? { Stacks: [{ StackStatus: 'UPDATE_COMPLETE' }] } : clientError('ValidationError'),
     GetCallerIdentity: { Account: ACCOUNT, Arn: toArn('ana') },
     ListResourceRecordSets: sets instanceof Error ? sets : { ResourceRecordSets: sets },
     GetHealthCheck: {
@@ -129,14 +130,22 @@ describe('--mode move', () => {
     ['at a terminal', { answers: [] }],
     ['with --yes', { yes: true }],
   ])('it gives a plain record in us-east-1 the strategy stop %s', async (_, options) => {
-    const { raise, left } = open({ shop: buildApp('shop') }, options);
+    const { raise, left, said } = open({ shop: buildApp('shop') }, options);
     expect((await raise()).applications['shop']?.traffic).toMatchObject({
       strategy: 'stop',
       recordsInStack: false,
       healthCheckId: 'pending-shop',
       flag: { bucket: `muster-flags-${ACCOUNT}-us-west-2` },
     });
+    expect(said()).toContain('first remove it there without deleting it');
     expect(left()).toBe('');
+  });
+
+  test('it leaves the record beside a health check that the team’s own code has created', async () => {
+    const applications = { shop: buildApp('shop'), blog: buildApp('blog', STOP) };
+    const { raise, left } = open(applications, { answers: [], hasStopStack: false });
+    expect((await raise()).applications['shop']).toMatchObject({ mode: 'move', traffic: { strategy: 'record' } });
+    expect(left()).toContain('examples/stop.tf');
   });
 
   test('it adds no second bucket to the stack Stop', async () => {
@@ -189,6 +198,7 @@ describe('--mode move', () => {
     const { applications, people } = await raise();
     expect(applications['shop']?.verify.writeUrl).toBe(writeUrl);
     expect(Object.values(people).map(({ aws = [] }) => aws)).toEqual([[toArn('ana')], [toArn('bo')], []]);
+    expect(said()).toContain('Enter it only for yourself');
     expect(said().match(/AWS identity of bo/g)).toHaveLength(3);
   });
 });
@@ -239,6 +249,12 @@ describe('the live record', () => {
     const { context, countChanges, left } = open(MOVED, { answers: ['yes'] });
     await offerFailoverPairs(context);
     expect([countChanges(), left()]).toEqual([0, expect.stringContaining('while they are at home')]);
+  });
+
+  test('an operation that holds it is not told as if nothing was deployed', async () => {
+    const { context } = open(MOVED, { answers: ['no'] });
+    await offerFailoverPairs(context);
+    expect(requireNoOperation).toHaveBeenLastCalledWith(context, ['the record of shop']);
   });
 
   test('Ctrl-C at its question ends setup', async () => {

@@ -39,6 +39,13 @@ test('an operation that begins after the plan keeps Stop, which has no deploy ch
   expect(await account.setUp({ answer: agreeAfter(RUNNING) })).toMatchObject({ status: 1, runs: [] });
 });
 
+test('an operation that begins after Muster was deployed leaves the other stacks, and setup says so', async () => {
+  setOperations();
+  const said = expect.stringMatching(/\nan operation is open, so Stop, Home-us-east-1, Home-us-east-2 must wait: .*$/);
+  const run = await openAccount(TAGGED, EXAMPLE).setUp({ answer: agreeAfter(RUNNING) });
+  expect(run).toMatchObject({ status: 3, runs: ['deploy Muster'], said });
+});
+
 test.each([
   ['before the plan', [AWAY]],
   ['after the plan', []],

@@ -122,7 +122,7 @@ test('the invitation chooses the channel, and one question picks the approvers',
 test.each([
   '1 2',
   '@ana 3',
-  '@ana bo',
+  '@ana Larsen',
   '@ana @Bo-Larsen',
   '@ana @chen',
   '@ana @guest',
@@ -134,6 +134,21 @@ test.each([
   await expect(run()).rejects.toThrow(PromptCancelled);
   expect(said()).toContain('is no @handle of a full member');
   expect(read()).toBe(draft);
+});
+
+test('the last of 45 members is listed, and a handle needs no @', async () => {
+  const { workspace, run, read, said } = await openDraft(['m41 @m45']);
+  workspace.inChannel = Array.from({ length: 45 }, (_, index) => member(`m${index + 1}`, `Member ${index + 1}`));
+  await run();
+  expect(said().match(/^ {2}@m\d+ \(U0M\d+\) {2}Member/gm)).toHaveLength(45);
+  expect(Object.keys(parse(read()).people)).toEqual(['m41', 'm45']);
+});
+
+test('a handle that looks like another member’s id does not take their place', async () => {
+  const { workspace, run, read } = await openDraft(['@ana U0BO']);
+  workspace.inChannel.unshift(member('u0bo', 'Eve'));
+  await run();
+  expect(Object.keys(parse(read()).people)).toEqual(['ana', 'bo']);
 });
 
 test.each(['', '@ana', '@ana @ana', '@ana U0ANA'])('"%s" is too few approvers', async (answer) => {
