@@ -2,7 +2,9 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { hasZone } from '../../../core/base/config/traffic-zone.ts';
 import { CLOSURES } from '../../application/admission.ts';
 import { changeShop } from '../../rehearsal/scenarios/aws.ts';
+import { setProxied } from '../../world/cloudflare.ts';
 import type { SeedChanges } from '../../world/seed-changes.ts';
+import type { World } from '../../world/world.ts';
 import { repeat } from '../draw/lots.ts';
 
 const moveToCdn = (url: string): string => url.replace('://', '://cdn.');
@@ -32,6 +34,8 @@ export const CLOSED_SETTINGS = {
       (group ?? neighbour) === undefined,
     configure: withFront,
     seed: (value: unknown): SeedChanges => ({ closed: CLOSURES.find((closure) => closure === value) }),
+    // At Cloudflare, the proxy is that front.
+    prepare: (world: World): void => setProxied(world, true),
   },
   /**
    * Sets `verify.headers`, which gets Muster past a load balancer's 403. The test write needs the headers with both
