@@ -24,9 +24,9 @@ jobs:
           role-session-name: github
           aws-region: us-west-2            # where Muster runs
       - run: npm ci
-        working-directory: muster
+        working-directory: muster/dr
       - name: May we deploy?
-        working-directory: muster
+        working-directory: muster/dr
         run: npx --no-install muster may-deploy shop "$REGION"    # every status but 0 ends the job here
       - run: ./deploy.sh "$REGION"
 
@@ -34,7 +34,7 @@ jobs:
 #
 #      - name: Wait until we may deploy
 #        shell: bash
-#        working-directory: muster
+#        working-directory: muster/dr
 #        run: |
 #          for minute in $(seq 60); do
 #            status=0

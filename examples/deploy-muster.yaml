@@ -3,6 +3,8 @@ name: Deploy Muster
 on:
   push: { branches: [main] }
 concurrency: deploy-muster # one at a time, and none is interrupted
+defaults:
+  run: { working-directory: dr } # the folder of muster.yaml
 jobs:
   deploy:
     runs-on: ubuntu-latest

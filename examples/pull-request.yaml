@@ -3,6 +3,8 @@ name: Muster
 on:
   pull_request:
   push: { branches: [main] }
+defaults:
+  run: { working-directory: dr } # the folder of muster.yaml
 jobs:
   rehearse:
     runs-on: ubuntu-latest
@@ -29,4 +31,4 @@ jobs:
       - name: What Terraform deploys
         run: npx --no-install muster package --out muster
       - uses: actions/upload-artifact@v6
-        with: { name: muster, path: muster }
+        with: { name: muster, path: dr/muster }

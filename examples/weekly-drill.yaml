@@ -3,6 +3,8 @@ name: Weekly drill
 on:
   schedule: [{ cron: '23 9 * * 2' }]       # Tuesdays at 09:23 UTC, when people can fix what it finds
   workflow_dispatch:
+defaults:
+  run: { working-directory: dr } # the folder of muster.yaml
 jobs:
   drill:
     runs-on: ubuntu-latest

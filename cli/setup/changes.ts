@@ -7,6 +7,7 @@ import { getMode } from '../../core/base/mode.ts';
 import { listPersonAccounts } from '../../core/base/people.ts';
 import { withoutApplicationNames } from '../../core/config/application-names.ts';
 import { NOT_SHOWN_TEXT } from '../../core/config/secret-headers.ts';
+import { restartsTasks } from '../../core/config/task-restart.ts';
 import { unique } from '../../infra/grants/grant.ts';
 import { formatModeRights } from '../doctor/mode.ts';
 
@@ -17,7 +18,8 @@ interface Change {
 }
 
 /** The keys that say who may move production, and what Muster may do. */
-const AUTHORITY_PATTERN = /^(people|approvals|applications\.[^.]+\.(mode|approvers|approvals|armed))(\.|$)/;
+const AUTHORITY_PATTERN =
+  /^(people|approvals|breakGlass|slack\.(approverGroup|team_id|app_id)|deployment\.(observeOnly|permissionsBoundary|resourcePrefix)|applications\.[^.]+\.(mode|approvers|armed|database\.mayDelete))(\.|$)/;
 
 /** Returns a section of the plan, or nothing if it has no lines. */
 export const formatSection = (title: string, lines: readonly string[]): string =>
@@ -41,29 +43,27 @@ export function describeChanges(deployed: Config, config: Config): { text: strin
   return { text, warning: lost.length === 0 ? '' : `\nThis plan ${removes} ${lost.join(', ')}.` };
 }
 
-/** States each mode, because a deleted line `mode: drill` is no removal, but the right to move. */
+/** States the defaults that the parser leaves out: a deleted line `mode: drill` is no removal, but the right to move. */
 function toComparable(config: Config): unknown {
   const written = withoutApplicationNames(config);
   const applications = Object.entries(written.applications).map(([name, app]) => [
     name,
-    { ...app, mode: getMode(app) },
+    { ...app, mode: getMode(app), restartTasks: restartsTasks(config.applications[name] ?? app) },
   ]);
   return JSON.parse(JSON.stringify({ ...written, applications: Object.fromEntries(applications) }));
 }
 
 function listChanges(before: unknown, after: unknown, path: readonly string[]): readonly Change[] {
   if (isDeepStrictEqual(before, after)) return [];
-  const [old, now] = [toEntries(before), toEntries(after)];
+  // A new application is too long for one line, and has keys that say who may do what.
+  const isApplication = path.length === 2 && path[0] === 'applications';
+  const [old, now] = [toEntries(before ?? (isApplication ? {} : undefined)), toEntries(after)];
   if (old === undefined || now === undefined) return [{ path, before, after }];
 
-  const [oldOrder, order] = [
-    [...old.keys()].filter((key) => now.has(key)),
-    [...now.keys()].filter((key) => old.has(key)),
-  ];
-  return [
-    ...unique([...old.keys(), ...now.keys()]).flatMap((key) => listChanges(old.get(key), now.get(key), [...path, key])),
-    ...(Array.isArray(before) ? listChanges(oldOrder, order, path) : []),
-  ];
+  const keys = unique([...old.keys(), ...now.keys()]);
+  const changes = keys.flatMap((key) => listChanges(old.get(key), now.get(key), [...path, key]));
+  const isReordered = Array.isArray(before) && String(keys.filter((key) => now.has(key))) !== String([...now.keys()]);
+  return isReordered ? [...changes, { path, before: [...old.keys()], after: [...now.keys()] }] : changes;
 }
 
 /** A list goes by its items' names if it can, so that the removal of one service does not change all behind it. */
@@ -81,12 +81,13 @@ function formatChange({ path, before, after }: Change, deployed: Config, config:
 
   const values = [before, after].flatMap((value) => (value === undefined ? [] : formatValue(path, value)));
   const line = `${sign} ${path.join('.')}: `;
-  if (app && key === undefined)
-    return `${line}${after === undefined ? 'Muster will neither watch, drill nor move it' : `mode ${getMode(app)}. ${formatModeRights(app)}`}`;
-  if (app && key === 'mode') return `${line}${values.join(' → ')}. ${formatModeRights(app)}`;
+  const isDefault = app && after !== undefined && Reflect.get(app, key ?? '') === undefined;
+  const change = values.join(' → ') + (isDefault ? ' (the default)' : '');
+  if (app && key === undefined) return `${line}Muster will neither watch, drill nor move it`;
+  if (app && key === 'mode') return `${line}${change}. ${formatModeRights(app)}`;
   if (person && (key === 'approver' || (key === undefined && person.approver)))
-    return `${line}${person.name} (${listPersonAccounts(person).join(', ')}) ${after ? 'becomes an' : 'is no longer an'} approver`;
-  return line + values.join(' → ');
+    return `${line}${formatValue(path, person.name)} (${listPersonAccounts(person).join(', ')}) ${after ? 'becomes an' : 'is no longer an'} approver`;
+  return line + change;
 }
 
 /** A plan ends up in the logs of CI, which more people may read than the repository. */
@@ -96,5 +97,7 @@ function formatValue(path: readonly string[], value: unknown): string {
     collectionStyle: 'flow',
     flowCollectionPadding: false,
     lineWidth: 0,
-  }).trim();
+  })
+    .trim()
+    .replace(/\s*\n\s*/g, ' ');
 }

@@ -2,6 +2,7 @@ import { createProgressLine, getLayout, printText } from '../../client/layout.ts
 import type { Config } from '../../core/base/config/schema.ts';
 import { listIdentities, listPersonAccounts } from '../../core/base/people.ts';
 import { formatDeployCommand } from '../../core/base/printed-commands.ts';
+import { listOwnStacks } from '../../core/deploy-check/own-stacks.ts';
 import { parseConfigFile } from '../../infra/config-file.ts';
 import { readTextFile } from '../../infra/user-file.ts';
 import { checkApplications } from '../doctor/applications.ts';
@@ -19,7 +20,7 @@ import { printFindings, RUN_AGAIN_HINT, type SetupContext, SetupError } from './
 import { tryReadDeployedConfig } from './deployed-config.ts';
 import { formatEdit } from './edit-config.ts';
 import { hasUnnamedApprovers } from './people.ts';
-import { formatRights, formatRightsChange } from './rights.ts';
+import { formatRights } from './rights.ts';
 import { formatOwnCdkCommand } from './run-cdk.ts';
 import { formatStackSize } from './stack-size.ts';
 import { lacksCheckId, listOwnersStacks, listOwnStopTraffics } from './stacks.ts';
@@ -51,8 +52,12 @@ export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boo
   if (!isAgreed && steps.some(({ kind }) => kind !== 'home')) {
     await printUpgradeSteps(context);
     if (old !== undefined)
-      printText(`${changes?.text}${formatRightsChange(old, config)}`.trimEnd() || '\nNo setting changes.');
-    else if (main !== undefined) printPowers(context, plan.isNew);
+      printText(`${changes?.text || '\nNo setting changes.\n'}${formatRights(old, config, appArgs)}`.trimEnd());
+    else if (main !== undefined) printPowers(context, plan);
+    if (old !== undefined && listOwnStacks(old)[0].stamp !== main?.deployed.stamp)
+      printText(
+        '\nAnother version is deployed. The rights that this version itself adds are not above, but in CHANGELOG.md.',
+      );
     for (const { account: owner, ids } of listOwnersStacks(context))
       printText(
         `\nSetup cannot deploy in account ${owner}. Its owner runs this with the same muster.yaml, before Muster if rights grow, and after it if they shrink:\n  ${ids.map((id) => formatDeployCommand(id, appArgs)).join('\n  ')}`,
@@ -65,6 +70,8 @@ export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boo
     const failure = /FAILED|ROLLBACK/.test(deployed.status ?? '') ? ` It is ${deployed.status}.` : '';
     const reason = await formatReason(context, step, old);
     printText(`${id} in ${region}: ${reason}.${failure}\n  ${commands.map(formatOwnCdkCommand).join('\n  ')}`);
+    if (commands.length > 1)
+      printText(`  The bootstrap creates CDK's roles for ${region}, and one is an administrator.`);
     if (kind === 'home' && deployed.isMissing) printFindings(await checkKeptHomeResources(account, region));
   }
   // The plan may be longer than a screen.
@@ -95,7 +102,7 @@ async function formatReason(
   old: Config | undefined,
 ): Promise<string> {
   const difference = 'its version or settings differ';
-  if (kind === 'home') return `only it tells you if ${target.region} and Muster are lost`;
+  if (kind === 'home') return `its alarm pages you if Muster stops, as in an outage of ${target.region}`;
   if (kind === 'eks') return deployed.isMissing ? 'the services on EKS need it' : difference;
   if (kind === 'stop') {
     const owned = listOwnStopTraffics(config).flatMap(([, one]) => (one.recordsInStack === false ? [] : one.record));
@@ -117,17 +124,18 @@ async function formatReason(
 }
 
 /** Prints what Muster may do after the deployment, and who can tell it to. */
-function printPowers(context: SetupContext, isNew: boolean): void {
-  const { config, configFile } = context;
+function printPowers({ config, configFile }: SetupContext, { isNew, appArgs }: Plan): void {
   if (!isNew)
-    printText(
-      '\nThe deployed configuration is not known: its stack is too old or has failed, or lambda:GetFunction or the download did. So this shows the result, and not the change.',
-    );
+    printText('\nSetup cannot compare with what is deployed. So this shows the result, and NOT what it removes.');
   const approvers = listIdentities(config).filter(({ approver }) => approver);
   const peopleText = hasUnnamedApprovers(config)
     ? "Setup deploys it a second time, with Slack's ids and the approvers that you pick."
     : `Approvers:\n  ${approvers.map((one) => `${one.name}: ${listPersonAccounts(one).join(', ')}`).join('\n  ')}`;
-  printText(['', ...listModeLines(config), formatRights(config), formatStackSize(config), peopleText].join('\n'));
+  printText(
+    ['', ...listModeLines(config), formatRights(undefined, config, appArgs), formatStackSize(config), peopleText].join(
+      '\n',
+    ),
+  );
   if (isNew && config.deployment.protected)
     printText(
       `If this deployment fails, it cannot be removed: first set deployment.protected: false in ${configFile}.`,

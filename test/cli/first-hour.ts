@@ -4,17 +4,9 @@ import { expect, vi } from 'vitest';
 import { parse } from 'yaml';
 import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import type { World } from '../../sandbox/world/world.ts';
-import { ROOT } from '../contract/sources.ts';
 import { CDK_QUESTION, openFirstHour } from './first-hour-world.ts';
+import { AUDIT, listCommands, PATH } from './readme.ts';
 
-const README = readFileSync(join(ROOT, 'README.md'), 'utf8');
-const SECTION = /^## Use it for your application\n(.*?)^## /ms.exec(README)?.[1] ?? '';
-/** The section's commands in their order: the lines of its shell blocks, and the steps in Slack. */
-const listCommands = (text: string): readonly string[] =>
-  [...text.matchAll(/^```sh\n(.*?)\n```|^\d\. `(\/.+?)`/gms)]
-    .flatMap(([, block, inSlack]) => inSlack ?? block?.split('\n') ?? [])
-    .map((line) => line.replace(/\s+#.*$/, ''));
-const [PATH = '', AUDIT = ''] = SECTION.split(/^### .*/m);
 const INVITE = '/invite @Muster';
 const MUSTER = 'npx --no-install muster ';
 

@@ -9,9 +9,8 @@ import { writeCdkFileIfMissing } from '../../cli/cdk-file.ts';
 import { buildPackage } from '../../scripts/build-cli.ts';
 import { ROOT } from '../contract/sources.ts';
 import { packArchive } from './archive.ts';
+import { OWN_FOLDER, README_COMMANDS, TEAM_FILES } from './readme.ts';
 import { QUIET_CDK } from './team.ts';
-
-const [README_COMMAND = ''] = /^npm install .*\.tgz.*/m.exec(readFileSync(join(ROOT, 'README.md'), 'utf8')) ?? [];
 
 /** The machine's npm configuration stays, for its registry. AWS's settings and all that points to this checkout go. */
 const ENVIRONMENT = {
@@ -29,12 +28,13 @@ const MACHINE_PATH = (process.env['PATH'] ?? '')
   .split(delimiter)
   .filter((path) => !path.includes(`node_modules${sep}`));
 
-test('the README’s install command gives a CDK that synthesises, on Node 20 and 24', async () => {
+test('the README’s install command gives a CDK that synthesises beside a team’s own, on Node 20 and 24', async () => {
   await buildPackage();
   const folder = await mkdtemp(join(tmpdir(), 'muster-install-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const repository = join(folder, 'repository');
+  const repository = join(folder, OWN_FOLDER);
   await mkdir(repository);
+  for (const [name, text] of Object.entries(TEAM_FILES)) await writeFile(join(folder, name), text);
   const type = async (command: string, nodeFolder = join(folder, 'node20/node_modules/.bin')): Promise<string> => {
     const env = { ...ENVIRONMENT, CDK_HOME: join(folder, 'cdk'), PATH: [nodeFolder, ...MACHINE_PATH].join(delimiter) };
     return (await promisify(execFile)('bash', ['-c', command], { cwd: repository, env, maxBuffer: 1e8 })).stdout;
@@ -50,7 +50,8 @@ test('the README’s install command gives a CDK that synthesises, on Node 20 an
 
   await packArchive(repository, process.env);
   await writeFile(join(repository, 'package.json'), '{}');
-  await type(README_COMMAND);
+  await type(README_COMMANDS.install);
+  for (const [name, text] of Object.entries(TEAM_FILES)) expect(readFileSync(join(folder, name), 'utf8')).toBe(text);
   await copyFile(join(ROOT, 'muster.yaml'), join(repository, 'muster.yaml'));
   await writeCdkFileIfMissing(join(repository, 'muster.yaml'));
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promoteByForce, recoverHome, waitForOrder } from './moves.ts';
 import { SOURCES_LINK } from './packages.ts';
 import { readText } from './parts/blocks.ts';
 import { operate, readAnswer, readStatus } from './people.ts';
 import { BOOTSTRAP, HOME_ALARM, MUSTER, STOP, trackDeployments } from './setup/deployments.ts';
-import { Person } from './setup/person.ts';
+import { Person, unwrap } from './setup/person.ts';
 import { checkReadinessHasRun } from './setup/report.ts';
-import { createRepository, FOLDER, runCommand } from './setup/team.ts';
+import { createRepository, editShop, FOLDER, readTeamFile, runCommand } from './setup/team.ts';
 import { HOME, STANDBY } from './shop.ts';
 import { waitFor } from './support.ts';
 import type { World } from './world.ts';
@@ -50,6 +50,14 @@ async function upgradeWithSetup({ front }: World): Promise<void> {
   // The previous release came as a package, which needs no bootstrap and has left out the stack at home.
   await runCommand(`cdk bootstrap aws://123456789012/${STANDBY}`);
   const takeDeployments = trackDeployments(front);
+
+  // The edit is taken back, because the previous release must find its own file later.
+  const text = readTeamFile('muster.yaml');
+  editShop({ enough_percent: 55 });
+  const plan = unwrap(await runCommand('muster setup --plan', { status: 3 }));
+  writeFileSync(join(FOLDER, 'muster.yaml'), text);
+  assert.match(plan, /~ applications\.shop\.enough_percent: \d+ → 55/, 'The plan has not read the previous release.');
+  assert.doesNotMatch(plan, /REMOVES|not known|Signature/);
 
   const person = new Person(['deploy', 'y'], ['cdk', 'y']);
   checkReadinessHasRun(await runCommand('muster setup', { person }));

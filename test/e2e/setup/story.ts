@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { SNS } from '@aws-sdk/client-sns';
+import { findSetupStep, README_COMMANDS } from '../../cli/readme.ts';
 import { getDirectOptions } from '../aws/moto.ts';
 import { passDrill } from '../drill.ts';
 import { promoteByForce, waitForOrder } from '../moves.ts';
@@ -14,7 +15,7 @@ import { checkDebugFile } from './debug-file.ts';
 import { BOOTSTRAP, HOME_ALARM, MUSTER, STOP, trackDeployments } from './deployments.ts';
 import { Person, unwrap } from './person.ts';
 import { checkReadinessHasRun, checkReport } from './report.ts';
-import { createRepository, editShop, runCommand } from './team.ts';
+import { checkTeamFilesKept, createRepository, editShop, runCommand } from './team.ts';
 import { checkLedgerIntact, exportLedger, measureStack, sitOutOutage } from './trial.ts';
 
 const PAGER = 'pager@example.com';
@@ -51,6 +52,12 @@ export async function setUpAndPromote(world: World): Promise<void> {
   assert.deepEqual(takeDeployments(), [STOP, MUSTER]);
   await checkByHand();
   assert.deepEqual(takeDeployments(), [], 'CDK has found a difference that setup had left.');
+
+  await planPullRequest();
+  assert.deepEqual(takeDeployments(), [], 'setup --plan has deployed.');
+  await deployFromPipeline();
+  assert.deepEqual(takeDeployments(), [MUSTER]);
+  checkTeamFilesKept();
 
   assert.doesNotMatch(await readStatus(world), /not (known to be )?ready/i);
   const { confirmations, operation } = await promoteByForce(world, { firstOrder: await waitForOrder(world, HOME) });
@@ -118,7 +125,7 @@ async function raiseToDrill(): Promise<void> {
   const smokeTest = { kind: 'http', name: 'front-page', url: `https://${SHOP_NAME}/`, contains: STANDBY };
   editShop({ mode: 'observe', 'drill.scaleOut_percent': 100, 'drill.smokeTests': [smokeTest] });
   const person = new Person(['deploy', 'y'], ['cdk', 'y']);
-  checkReport(await runCommand('muster setup --mode drill', { person }));
+  checkReport(await runCommand(README_COMMANDS.drill, { person }));
 }
 
 /** Stands for the click in AWS's e-mail. moto leaves out a template's subscriptions. */
@@ -138,11 +145,26 @@ async function raiseToMove(): Promise<void> {
     ['deploy', 'y'],
     ['record', 'yes'],
   );
-  const output = await runCommand('muster setup --mode move', { person });
+  const output = await runCommand(README_COMMANDS.move, { person });
   checkReport(output);
   assert.doesNotMatch(output, /^READY, EXCEPT.*/m, 'shop is not known to be ready.');
   checkReadinessHasRun(output);
   assert.deepEqual((await listAliases()).map(({ Failover }) => Failover).sort(), ['PRIMARY', 'SECONDARY']);
+}
+
+/** The plan reads the deployed configuration from the ZIP file that CDK has uploaded. */
+async function planPullRequest(): Promise<void> {
+  editShop({ bake_minutes: 45 });
+  const plan = unwrap(await runCommand(findSetupStep('pull-request.yaml')));
+  assert.match(plan, /It adds or changes: ~ applications\.shop\.bake_minutes: 30 → 45 To deploy/);
+  assert.doesNotMatch(plan, /REMOVES|Signature|Another version/);
+}
+
+async function deployFromPipeline(): Promise<void> {
+  const output = await runCommand(findSetupStep('deploy-muster.yaml'));
+  assert.match(output, /bake_minutes: 30 → 45/);
+  checkReport(output);
+  assert.match(await runCommand('muster setup --plan'), /No difference/);
 }
 
 /** The commands that `setup` runs for the team agree that nothing is left. */

@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { type Document, parseDocument } from 'yaml';
-import { formatInstallCommand, linkCdk } from '../../cli/archive.ts';
+import { linkCdk } from '../../cli/archive.ts';
+import { OWN_FOLDER, README_COMMANDS, TEAM_FILES } from '../../cli/readme.ts';
 import { narrate } from '../support.ts';
 import type { Person } from './person.ts';
 
 /** The team's repository, in the scenario's folder. */
-export const FOLDER = 'team';
+const REPOSITORY = 'team';
+export const FOLDER = join(REPOSITORY, OWN_FOLDER);
 const BIN = resolve(FOLDER, 'node_modules/.bin');
 const LOG = 'terminal.log';
 
@@ -30,17 +32,41 @@ const ENVIRONMENT: NodeJS.ProcessEnv = {
   npm_config_update_notifier: 'false',
 };
 
-/** Creates a repository that has only Muster's archive and CDK installed. */
+/** This network has no registry. So the clone's archive is packed already, and the real npm leaves CDK to `linkCdk`. */
+const renderNpm = (archive: string): string => `#!/bin/sh
+case $1 in
+  ci) ;;
+  pack) cp '${archive}' . ;;
+  *) PATH=\${PATH#*:} exec npm $(echo "$@" | sed -E 's/ (aws-cdk|aws-cdk-lib|constructs)@[0-9.]+//g') --legacy-peer-deps --no-audit --no-fund ;;
+esac
+`;
+
+/** Creates a repository with the team's own CDK app, and installs Muster in it by the README. */
 export async function createRepository(archive: string): Promise<void> {
-  mkdirSync(FOLDER);
-  writeFileSync(join(FOLDER, 'package.json'), '{}');
-  await runCommand(formatInstallCommand(archive));
+  for (const folder of ['muster', 'scratch/npm', join(REPOSITORY, 'node_modules/.bin')])
+    mkdirSync(folder, { recursive: true });
+  for (const [name, text] of Object.entries(TEAM_FILES)) writeFileSync(join(REPOSITORY, name), text);
+  writeFileSync(join(REPOSITORY, 'node_modules/.bin/cdk'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  writeFileSync('scratch/npm/npm', renderNpm(archive), { mode: 0o755 });
+
+  const environment = { PATH: [resolve('scratch/npm'), ENVIRONMENT['PATH']].join(delimiter) };
+  await runCommand(`${README_COMMANDS.createFolder}\n${README_COMMANDS.install}`, { cwd: REPOSITORY, environment });
   await linkCdk(FOLDER);
+}
+
+/** Throws if anything of the repository has changed outside Muster's folder. */
+export function checkTeamFilesKept(): void {
+  const names = [...Object.keys(TEAM_FILES), OWN_FOLDER, 'node_modules'];
+  assert.deepEqual(readdirSync(REPOSITORY).sort(), names.sort());
+  assert.deepEqual(readdirSync(join(REPOSITORY, 'node_modules')), ['.bin']);
+  for (const [name, text] of Object.entries(TEAM_FILES))
+    assert.equal(readFileSync(join(REPOSITORY, name), 'utf8'), text);
 }
 
 export const readTeamFile = (name: string): string => readFileSync(join(FOLDER, name), 'utf8');
 
 interface CommandOptions {
+  readonly cwd?: string;
   readonly environment?: NodeJS.ProcessEnv;
   /** The expected exit status. 0 if left out. */
   readonly status?: number;
@@ -48,10 +74,10 @@ interface CommandOptions {
   readonly person?: Person;
 }
 
-/** Runs a line of shell in the repository, and returns its output. Throws unless it ends with the expected status. */
+/** Runs a line of shell in Muster's folder, and returns its output. Throws unless it ends with the expected status. */
 export async function runCommand(
   line: string,
-  { environment, status = 0, person }: CommandOptions = {},
+  { cwd = FOLDER, environment, status = 0, person }: CommandOptions = {},
 ): Promise<string> {
   narrate(`The team runs ${line}`);
   appendFileSync(LOG, `\n$ ${line}\n`);
@@ -60,7 +86,7 @@ export async function runCommand(
       ? ['sh', '-c', line]
       : ['script', '--quiet', '--return', '--flush', '--command', `stty cols 200 rows 50; ${line}`, '/dev/null'];
   // Its own session has its own share of the CPU, so that CDK does not starve the application.
-  const child = spawn(program, args, { cwd: FOLDER, env: { ...ENVIRONMENT, ...environment }, detached: true });
+  const child = spawn(program, args, { cwd, env: { ...ENVIRONMENT, ...environment }, detached: true });
   if (person === undefined) child.stdin.end();
 
   let output = '';
