@@ -68,10 +68,11 @@ export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boo
   for (const step of steps) {
     const { kind, id, region, deployed, commands } = step;
     const failure = /FAILED|ROLLBACK/.test(deployed.status ?? '') ? ` It is ${deployed.status}.` : '';
+    const bootstrap = commands.length > 1 ? ' The bootstrap creates roles for CDK, and one is an administrator.' : '';
     const reason = await formatReason(context, step, old);
-    printText(`${id} in ${region}: ${reason}.${failure}\n  ${commands.map(formatOwnCdkCommand).join('\n  ')}`);
-    if (commands.length > 1)
-      printText(`  The bootstrap creates CDK's roles for ${region}, and one is an administrator.`);
+    printText(
+      `${id} in ${region}: ${reason}.${failure}${bootstrap}\n  ${commands.map(formatOwnCdkCommand).join('\n  ')}`,
+    );
     if (kind === 'home' && deployed.isMissing) printFindings(await checkKeptHomeResources(account, region));
   }
   // The plan may be longer than a screen.

@@ -1,6 +1,8 @@
 import { listOwnStopTraffics } from '../../cli/setup/stacks.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { listOwnStacks, type OwnStack, STAMP_OUTPUT } from '../../core/deploy-check/own-stacks.ts';
+import { embedConfigInBundle } from '../../infra/bundles.ts';
+import { zipFunction } from '../../infra/terraform/zip.ts';
 import type { World } from '../../sandbox/world/world.ts';
 
 /** Returns the id of the health check that the stack Stop has for an application. */
@@ -18,6 +20,12 @@ export function getStackOutputs(config: Config, id: string, createCheck: CreateC
   const names = kind === 'stop' ? listOwnStopTraffics(config).map(([name]) => name) : [];
   const checks = names.map((name) => [`HealthCheckOf${name.replaceAll('-', '')}`, createCheck(name)]);
   return { [STAMP_OUTPUT]: stamp, ...Object.fromEntries(checks) };
+}
+
+/** Returns the answer of Lambda's GetFunction for a function that was deployed with `config`. */
+export function describeCode(config: Config, embed = embedConfigInBundle): object {
+  const zip = Buffer.from(zipFunction(Buffer.from(embed('"use strict";f(MUSTER_CONFIG);', config))));
+  return { Code: { Location: `data:application/zip;base64,${zip.toString('base64')}` } };
 }
 
 /**

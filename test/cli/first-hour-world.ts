@@ -23,7 +23,7 @@ import { buildCli, buildPackage } from '../../scripts/build-cli.ts';
 import { openPort } from '../../simulator/aws/port.ts';
 import { WallClock } from '../../simulator/clock.ts';
 import { ROOT } from '../contract/sources.ts';
-import { completeDeployment, removeStacks } from './cdk-stand-in.ts';
+import { completeDeployment, describeCode, removeStacks } from './cdk-stand-in.ts';
 
 const CALLER = { name: 'person:ana', region: undefined };
 const UNSET_SECRET = 'PlaceholderPlaceholder012345678901234567';
@@ -104,6 +104,7 @@ export async function openFirstHour(account: object, person: AtTerminal) {
 
   const folder = await enterRepository();
   let isDeployed = false;
+  let deployedConfig = config;
   const deployments: string[] = [];
   removeStacks(world, ['main', 'home']);
   const deployedRights = new Map<string, readonly string[]>();
@@ -115,7 +116,7 @@ export async function openFirstHour(account: object, person: AtTerminal) {
     deployedRights.set(id, rights);
 
     if (id === 'Muster') world.deployment.define(written, await loadArtifacts(written), () => true);
-    isDeployed ||= id === 'Muster';
+    if (id === 'Muster') [isDeployed, deployedConfig] = [true, written];
     completeDeployment(world, written, id, (name) => createStopResources(world, written, name));
     deployments.push(id);
   };
@@ -137,6 +138,8 @@ export async function openFirstHour(account: object, person: AtTerminal) {
         if (command === 'deploy') await deploy(id, line.includes('--require-approval never'));
         return { status: 200, headers: {}, body: new Uint8Array() };
       }
+      if (request.url.pathname.endsWith('/functions/muster-deploy-guard'))
+        return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(describeCode(deployedConfig))) };
       const response = await world.endpoint.handle(request, caller);
       if (isDeployed || !/\/functions\/?$/.test(request.url.pathname)) return response;
 

@@ -1,11 +1,12 @@
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseDocument } from 'yaml';
 import { teamOf } from '../../sandbox/rehearsal/scenarios/own-team.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import { CDK_QUESTION, openFirstHour } from './first-hour-world.ts';
-import { AUDIT, listCommands, PATH } from './readme.ts';
+import { AUDIT, findSetupStep, listCommands, PATH } from './readme.ts';
+import { READS } from './world.ts';
 
 const INVITE = '/invite @Muster';
 const MUSTER = 'npx --no-install muster ';
@@ -226,7 +227,52 @@ export async function followReadme(name: string, application: object) {
   expect(allTexts).not.toMatch(/undefined|FILL IN|record for now|adopt-record/);
   expect(listManualPaths(allTexts).length).toBeGreaterThan(10);
   expect(listManualPaths(allTexts).filter((path) => !existsSync(join(ana.folder, path)))).toEqual([]);
-  return { effort: { toDrill, toReady, upgrade }, written: parse(readFileSync(file, 'utf8')).applications[name] };
+  return { ana, effort: { toDrill, toReady, upgrade }, written: parse(readFileSync(file, 'utf8')).applications[name] };
+}
+
+/** A pull request and its pipeline, with a role that is denied Slack's secrets, in a checkout without cdk.json. */
+export async function changeFromPipeline({ world, folder, deployments, follow, type }: Ana): Promise<void> {
+  const file = join(folder, 'muster.yaml');
+  const text = readFileSync(file, 'utf8').replace(/^ {4}standby: us-west-2.*\n/m, '$&    bake_minutes: 45\n');
+  writeFileSync(file, text);
+  rmSync(join(folder, 'cdk.json'));
+  const files = readdirSync(folder);
+  deployments.length = 0;
+  world.rules.push(({ caller, input }) =>
+    caller.name.startsWith('person:') && String(input['SecretId']).includes('muster/slack-')
+      ? { kind: 'error', latency_ms: 0, code: 'AccessDeniedException', message: 'not authorized', status: 400 }
+      : undefined,
+  );
+
+  const known = world.calls.length;
+  expect(await type(`${MUSTER}setup --plan`, 3)).toMatch(/~ applications\.\w+\.bake_minutes: 30 → 45/);
+  expect(await type(`${MUSTER}setup --plan --mode drill`, 3)).toContain('.mode: move → drill');
+  const actions = world.calls
+    .slice(known)
+    .flatMap(({ caller, action }) => (caller.name === 'person:ana' ? action : []));
+  expect(actions).toContain('DescribeStacks');
+  expect(actions.filter((action) => !READS.test(action) || /Secret|Query|GetItem/.test(action))).toEqual([]);
+  expect([readFileSync(file, 'utf8'), readdirSync(folder), deployments]).toEqual([text, files, []]);
+
+  const commands = [findSetupStep('deploy-muster.yaml'), `${MUSTER}setup --plan`];
+  expect(await follow(commands)).toEqual({ commands: 2, questions: 0 });
+  expect([readFileSync(file, 'utf8'), readdirSync(folder), deployments]).toEqual([text, files, ['Muster']]);
+}
+
+/** While Slack is down, an approver loses his vote, and then Muster its rights. Only the checks afterwards fail. */
+export async function switchOffWithoutSlack({ world, folder, deployments, type }: Ana): Promise<void> {
+  const file = parseDocument(readFileSync(join(folder, 'muster.yaml'), 'utf8'));
+  file.setIn(['people', Object.keys(file.toJS().people).at(-1), 'approver'], false);
+  writeFileSync(join(folder, 'muster.yaml'), String(file));
+  deployments.length = 0;
+  world.slack.faults.set('503');
+
+  expect(await type(`${MUSTER}setup`, 1)).toMatch(/is no longer an approver.*Muster runs with.*slack-status\.com/s);
+  expect(deployments.splice(0)).toEqual(['Muster']);
+  expect(await type(`${MUSTER}setup --mode observe`, 1)).toMatch(
+    /move → observe.*Muster runs with.*slack-status\.com/s,
+  );
+  expect(deployments).toContain('Muster');
 }
 
 /** None of the three needs an edit. */

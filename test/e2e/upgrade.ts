@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { VERSION } from '../../core/base/version.ts';
 import { promoteByForce, recoverHome, waitForOrder } from './moves.ts';
 import { SOURCES_LINK } from './packages.ts';
 import { readText } from './parts/blocks.ts';
@@ -26,7 +27,9 @@ export async function upgradeAndGoBack(world: World): Promise<void> {
   await createRepository(world.archive ?? assert.fail('The scenario has no archive.'));
   copyFileSync(join(first, 'muster.yaml'), join(FOLDER, 'muster.yaml'));
 
-  await upgradeWithSetup(world);
+  // Until the next release, this checkout has the number of the previous one.
+  const { version } = JSON.parse(readFileSync(join(first, SOURCES_LINK, 'package.json'), 'utf8'));
+  await upgradeWithSetup(world, version !== VERSION);
   const { root } = await operate(world, { command: 'drill shop', isForced: false });
   await waitFor("the drill's result in Slack", () => /PASSED/.test(readText(root)));
 
@@ -46,7 +49,7 @@ export async function upgradeAndGoBack(world: World): Promise<void> {
 }
 
 /** One command and one yes. CDK asks too, because the release has new rights. */
-async function upgradeWithSetup({ front }: World): Promise<void> {
+async function upgradeWithSetup({ front }: World, isNewVersion: boolean): Promise<void> {
   // The previous release came as a package, which needs no bootstrap and has left out the stack at home.
   await runCommand(`cdk bootstrap aws://123456789012/${STANDBY}`);
   const takeDeployments = trackDeployments(front);
@@ -58,8 +61,9 @@ async function upgradeWithSetup({ front }: World): Promise<void> {
   writeFileSync(join(FOLDER, 'muster.yaml'), text);
   assert.match(plan, /~ applications\.shop\.enough_percent: \d+ → 55/, 'The plan has not read the previous release.');
   assert.doesNotMatch(plan, /REMOVES|not known|Signature/);
+  assert.equal(plan.includes('Another version is deployed'), isNewVersion);
 
   const person = new Person(['deploy', 'y'], ['cdk', 'y']);
   checkReadinessHasRun(await runCommand('muster setup', { person }));
-  assert.deepEqual(takeDeployments(), [MUSTER, STOP, BOOTSTRAP, HOME_ALARM]);
+  assert.deepEqual(takeDeployments(), [MUSTER, ...(isNewVersion ? [STOP] : []), BOOTSTRAP, HOME_ALARM]);
 }

@@ -13,10 +13,12 @@ import { stubEnvironment } from '../audit-servers.ts';
 import { type CompanyProxy, openCompanyProxy } from './company-proxy.ts';
 
 const { connect } = Socket.prototype;
+const EVERY_BYTE = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
 let proxy: CompanyProxy;
 
 beforeEach(async () => {
   proxy = await openCompanyProxy(({ url }, response) => {
+    if (url === '/bytes') return void response.end(EVERY_BYTE);
     setTimeout(
       () => response.setHeader('x-oauth-scopes', 'chat:write').end('{"ok":true}'),
       url === '/slow' ? 3_000 : 0,
@@ -82,6 +84,12 @@ test.each([
 ])('%s=%j: %s', async (name, value, outcome) => {
   vi.stubEnv(name, value);
   expect(await tellOutcome()).toContain(outcome);
+});
+
+test('fetch hands over binary data unchanged', async () => {
+  const answer = await fetch('https://code.test/bytes');
+  expect(Buffer.from(await answer.arrayBuffer())).toEqual(EVERY_BYTE);
+  expect(proxy.tunnels).toMatchObject([{ target: 'code.test:443' }]);
 });
 
 test('AWS_CA_BUNDLE may be DER', async () => {

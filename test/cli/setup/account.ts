@@ -11,11 +11,9 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import type { Mode } from '../../../core/base/mode.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { listOwnStacks } from '../../../core/deploy-check/own-stacks.ts';
-import { embedConfigInBundle } from '../../../infra/bundles.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
-import { zipFunction } from '../../../infra/terraform/zip.ts';
 import { clientError, type FakeAwsAnswer, type FakeAwsCall, fakeAws } from '../../lambdas/aws.ts';
-import { findOwnStack, getStackOutputs } from '../cdk-stand-in.ts';
+import { describeCode, findOwnStack, getStackOutputs } from '../cdk-stand-in.ts';
 import { writeFileIn } from '../installed-cdk.ts';
 
 export const EXAMPLE = readFileSync('muster.yaml', 'utf8');
@@ -103,11 +101,7 @@ export function openAccount(text: string, deployedText?: string) {
         return describeStack(id, listRuns().includes(`deploy ${id}`));
       },
       ListFunctions: () => ({ Functions: findDeployed('Muster') ? [{ FunctionName: 'muster-slack' }] : [] }),
-      GetFunction: () => {
-        const code = embedConfigInBundle('"use strict";f(MUSTER_CONFIG);', findDeployed('Muster') as Config);
-        const zip = Buffer.from(zipFunction(Buffer.from(code)));
-        return { Code: { Location: `data:application/zip;base64,${zip.toString('base64')}` } };
-      },
+      GetFunction: () => describeCode(findDeployed('Muster') as Config),
       ListResourceRecordSets: () => ({
         ResourceRecordSets: Object.values(parseOnce(read('muster.yaml')).applications).map(({ traffic }) => ({
           Name: `${traffic.record}.`,

@@ -245,7 +245,7 @@ describe('--mode', () => {
     const account = openAccount(withModes('move', 'move').replaceAll('    mode: move\n', ''));
     const { status, said } = await account.setUp({ ...YES, mode: ['drill'] });
     expect([status, listModes(account.findDeployed('Muster'))]).toEqual([0, ['drill', 'drill']]);
-    expect(said).toMatch(/rights to change your applications: .*ecs:UpdateService/);
+    expect(said).toMatch(/rights to change your applications.*\+ ecs:UpdateService on/s);
     expect(said).not.toContain('rds:Delete');
   });
 

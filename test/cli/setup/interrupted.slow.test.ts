@@ -77,8 +77,8 @@ describe.each(CHANGES)('$name', ({ file, deployed, mode, order }) => {
     expect(first.runs).toEqual(toRuns(order.slice(0, doneCount + (run.refused ? 1 : 0))));
 
     // Muster has a right only if it had it before, or the plan has named it.
-    const lists = first.said.matchAll(/rights to change your applications: (.*)\.|^ {2}\+ (.*?) on /gm);
-    const shown = [...lists].flatMap(([, all, added]) => (all ?? added ?? '').split(', '));
+    const lists = first.said.matchAll(/^ {2}\+ (.*?) on /gm);
+    const shown = [...lists].flatMap(([, added = '']) => added.split(', '));
     const allowed = new Set([...listRights(before), ...shown]);
     const muster = account.findDeployed(MUSTER);
     expect(listRights(muster).filter((action) => !allowed.has(action))).toEqual([]);
