@@ -55,9 +55,7 @@ export async function printPlan(context: SetupContext, plan: Plan, isAgreed: boo
       printText(`${changes?.text || '\nNo setting changes.\n'}${formatRights(old, config, appArgs)}`.trimEnd());
     else if (main !== undefined) printPowers(context, plan);
     if (old !== undefined && listOwnStacks(old)[0].stamp !== main?.deployed.stamp)
-      printText(
-        '\nAnother version is deployed. The rights that this version itself adds are not above, but in CHANGELOG.md.',
-      );
+      printText('\nAnother version is deployed. Rights that the upgrade itself adds are not above: see CHANGELOG.md.');
     for (const { account: owner, ids } of listOwnersStacks(context))
       printText(
         `\nSetup cannot deploy in account ${owner}. Its owner runs this with the same muster.yaml, before Muster if rights grow, and after it if they shrink:\n  ${ids.map((id) => formatDeployCommand(id, appArgs)).join('\n  ')}`,
@@ -132,11 +130,8 @@ function printPowers({ config, configFile }: SetupContext, { isNew, appArgs }: P
   const peopleText = hasUnnamedApprovers(config)
     ? "Setup deploys it a second time, with Slack's ids and the approvers that you pick."
     : `Approvers:\n  ${approvers.map((one) => `${one.name}: ${listPersonAccounts(one).join(', ')}`).join('\n  ')}`;
-  printText(
-    ['', ...listModeLines(config), formatRights(undefined, config, appArgs), formatStackSize(config), peopleText].join(
-      '\n',
-    ),
-  );
+  const rights = formatRights(undefined, config, appArgs);
+  printText(['', ...listModeLines(config), rights, formatStackSize(config), peopleText].join('\n'));
   if (isNew && config.deployment.protected)
     printText(
       `If this deployment fails, it cannot be removed: first set deployment.protected: false in ${configFile}.`,
