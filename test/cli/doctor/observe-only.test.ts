@@ -4,6 +4,7 @@ import { checkFixedSettings } from '../../../cli/doctor/fixed-settings.ts';
 import { checkAccountLimits } from '../../../cli/doctor/limits.ts';
 import { formatRaisingNote } from '../../../cli/doctor/mode.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
+import { computeConfigStamp } from '../../../core/base/config/stamp.ts';
 import type { CheckContext, ReadAws } from '../../../core/checks/check.ts';
 import { listStackFunctions } from '../../../core/flows/deployed.ts';
 import { lambdaConcurrencyCheck } from '../../../core/readiness/checks/lambda-concurrency.ts';
@@ -60,6 +61,22 @@ test('doctor tells a trial that was not deployed again from a deployment that lo
   expect(describe(TRIAL, listFunctions(TRIAL))).toBe('all 19 functions are in eu-central-1');
   expect(describe(FULL, listFunctions(TRIAL))).toMatch(/^muster.yaml has no deployment.observeOnly/);
   expect(describe(FULL, listFunctions(FULL).slice(1))).toMatch(/^1 of \d+ functions are missing/);
+});
+
+test('doctor says that the next deployment removes an application, but not one that it adds', () => {
+  const describe = (deployed: Config, config: Config) => {
+    const Variables = {
+      MUSTER_CONFIGURATION: computeConfigStamp(deployed),
+      MUSTER_SLACK_APP_ID: deployed.slack.app_id,
+      MUSTER_SLACK_TEAM_ID: deployed.slack.team_id,
+    };
+    const functions = listFunctions(deployed).map((one) => ({ ...one, Environment: { Variables } }));
+    return evaluateFunctions(config, TARGET.region, functions)[1]?.what;
+  };
+  const [app = expect.unreachable()] = Object.values(FULL.applications);
+  const withApi = { ...FULL, applications: { ...FULL.applications, api: app } };
+  expect(describe(withApi, FULL)).toMatch(/The next one REMOVES api from Muster$/);
+  expect(describe(FULL, withApi)).toMatch(/^applications\.api .* since the deployment$/);
 });
 
 test('the advice to raise the mode names the one command, with or without observeOnly', () => {

@@ -34,6 +34,8 @@ export interface Run {
   readonly mode?: readonly [Mode, ...string[]];
   /** The answer to the plan's question. Without one, there is no terminal. */
   readonly answer?: string | (() => string);
+  /** The answers to the questions before the plan. After the last one, the person presses Enter. */
+  readonly otherAnswers?: string[];
   /** The first two arguments with which CDK fails. Further lines are its error. */
   readonly refused?: string;
   /** Setup ends without a word, as with Ctrl-C, as soon as CDK has deployed this stack. */
@@ -84,7 +86,7 @@ export function openAccount(text: string, deployedText?: string) {
   }
 
   /** Runs the deployment of `muster setup`. The status is undefined if `endsAfter` has ended it. */
-  async function setUp({ aws, flags = {}, mode, answer, refused = '', endsAfter, onWait }: Run = {}) {
+  async function setUp({ aws, flags = {}, mode, answer, otherAnswers, refused = '', endsAfter, onWait }: Run = {}) {
     write('runs', '');
     write('refused', `${refused}\n`);
     const listCalls = (): string[] => read('runs').split('\n').slice(0, -1);
@@ -120,7 +122,7 @@ export function openAccount(text: string, deployedText?: string) {
     vi.spyOn(console, 'log').mockImplementation((line) => lines.push(line));
     const prompt = async (question: string): Promise<string> => {
       lines.push(question);
-      if (!question.endsWith('now? [y/N] ')) return '';
+      if (!question.endsWith('now? [y/N] ')) return otherAnswers?.shift() ?? '';
       return typeof answer === 'function' ? answer() : (answer ?? '');
     };
     let now_ms = 0;
@@ -149,6 +151,7 @@ export function openAccount(text: string, deployedText?: string) {
     const status = await Promise.race([deploy(), interrupted]).catch((error) => {
       if (!(error instanceof SetupError || error instanceof UsageError)) throw error;
       lines.push(error.message);
+      if (error instanceof UsageError && error.todo !== undefined) lines.push(error.todo);
       return error instanceof SetupError ? error.exitStatus : 2;
     });
     return { status, runs: listRuns(), calls: listCalls(), said: lines.join('\n') };

@@ -121,3 +121,18 @@ test('discover --out - takes the regions from muster.yaml, and drafts no mode mo
   expect(await discoverCommand(['--out', '-'])).toBe(2);
   expect(lines.join('\n')).toContain('add --home us-east-1 or us-east-2');
 });
+
+test('--mode drill adds an application of the account to the file', { timeout: 120_000 }, async () => {
+  const { setUp } = await enterAccount('aurora');
+  const text = readFileSync(join(EXAMPLES, 'aurora.yaml'), 'utf8');
+  writeFileSync(
+    'muster.yaml',
+    text.replace(/^applications:.*/ms, (section) => section.replace(/store|prod/g, 'blog')),
+  );
+  const { status, said } = await setUp(['--mode', 'drill', 'store', '--no-deploy'], ['y']);
+  expect({ status, said }).toEqual({ status: 3, said: expect.stringMatching(/Draft of store.*Commit muster\.yaml/s) });
+  expect(parse(readFileSync('muster.yaml', 'utf8')).applications).toMatchObject({
+    blog: {},
+    store: { mode: 'drill', traffic: { record: 'store.example.com' } },
+  });
+});
