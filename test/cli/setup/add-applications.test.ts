@@ -101,7 +101,7 @@ describe('an application that the file lacks', () => {
   });
 
   test('a failed read ends setup, which names it', async () => {
-    const failedReads = [{ action: 'ecs:ListServices', region: HOME, errorText: 'AccessDenied' }];
+    const failedReads = [{ action: 'ecs:ListServices', region: HOME, errorText: 'AccessDenied', isDenied: true }];
     vi.mocked(readDiscovery).mockResolvedValue({ ...found, failedReads, failedReadCount: 1 });
     const said = expect.stringContaining(`ecs:ListServices in ${HOME} (AccessDenied)`);
     const run = await openAccount(SHOP, SHOP).setUp({ mode: ['drill', 'store'], answer: 'y' });

@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
+import { computeConfigStamp } from '../../../core/base/config/stamp.ts';
 import { getMode } from '../../../core/base/mode.ts';
 import { buildFailoverPairSets, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { clientError } from '../../lambdas/aws.ts';
@@ -35,6 +36,17 @@ test.each([
   const { calls, said } = await openAccount(EDITED, EXAMPLE).setUp({ answer: 'y' });
   expect(calls).toEqual([`deploy Muster${passed}`]);
   expect(said).toContain(`\n  npx cdk deploy Muster${printed}\n`);
+});
+
+test('the plan names a removed application also if they are too many for the stamp to name', async () => {
+  const [head = '', blog = ''] = EXAMPLE.split(/^(?= {2}blog:)/m);
+  const others = Array.from({ length: 60 }, (_, index) =>
+    blog.replace(/^ {6,}targetGroupArn.*\n/gm, '').replaceAll('blog', `one-of-many-blogs-${index}`),
+  );
+  const [deployed, file] = [head + others.join(''), head + others.slice(1).join('')];
+  expect(computeConfigStamp(parse(deployed))).not.toContain('applications.');
+  const { said } = await openAccount(file, deployed).setUp({ flags: { plan: true } });
+  expect(said).toContain('REMOVES applications.one-of-many-blogs-0.');
 });
 
 describe('what CloudFormation says of a stack', () => {
