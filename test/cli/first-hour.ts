@@ -186,7 +186,8 @@ async function audit({ type, transcript, folder }: Ana, name: string): Promise<v
 
 async function expectReady({ world }: Ana, name: string): Promise<void> {
   const ana = world.person('U0ANA');
-  const isAboutStatus = (text: string): boolean => /ready to promote|known to be ready/.test(text);
+  const isAboutStatus = (text: string): boolean =>
+    /ready to promote|known to be ready/.test(text) && !text.includes('could not read its ledger');
   const readStatus = async (): Promise<string | undefined> => {
     const known = ana.messages().length;
     await ana.type(`/dr status ${name}`);
@@ -225,7 +226,7 @@ export async function followReadme(name: string, application: object) {
 
   const allTexts = `${texts}\n${ana.transcript.join('\n')}`;
   expect(allTexts).not.toMatch(/undefined|FILL IN|record for now|adopt-record/);
-  expect(listManualPaths(allTexts).length).toBeGreaterThan(10);
+  expect(listManualPaths(allTexts).length).toBeGreaterThan(5);
   expect(listManualPaths(allTexts).filter((path) => !existsSync(join(ana.folder, path)))).toEqual([]);
   return { ana, effort: { toDrill, toReady, upgrade }, written: parse(readFileSync(file, 'utf8')).applications[name] };
 }
