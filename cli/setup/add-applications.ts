@@ -3,6 +3,7 @@ import { printText } from '../../client/layout.ts';
 import type { Mode } from '../../core/base/mode.ts';
 import { findNearestWord } from '../../core/base/nearest.ts';
 import { SETUP_COMMAND } from '../../core/base/printed-commands.ts';
+import { STOP_STACK_ID } from '../../core/deploy-check/own-stacks.ts';
 import { readDiscovery } from '../discover/discover.ts';
 import { NO_ANSWERS, renderDraft } from '../discover/write/write.ts';
 import { requireReplaceable } from '../files.ts';
@@ -68,8 +69,8 @@ export async function draftApplications(
   });
   printText(`\nFor what Muster does not move in the whole account, read the notes of ${DISCOVER_COMMAND}`);
 
-  const withCheck = asked.find(({ traffic }) => traffic.strategyDraft.strategy === 'stop');
-  if (withCheck && (await readStacks(context)).some(({ kind, deployed }) => kind === 'stop' && !deployed.isMissing))
+  const withCheck = asked.find(({ traffic }) => 'flagCheck' in traffic.strategyDraft);
+  if (withCheck && (await readStacks(context)).some(({ id, deployed }) => id === STOP_STACK_ID && !deployed.isMissing))
     throw new SetupError(
       `the stack Stop would replace the health check that ${withCheck.name} has now. Add the draft yourself, with the bucket of your other flags and healthCheckId: pending-${withCheck.name}, ${RUN_AGAIN_HINT}`,
     );

@@ -30,7 +30,7 @@ export function requireOneCheckOwner(config: Config, stacks: readonly Stack[]): 
   const traffics = listOwnStopTraffics(config);
   const [pending] = traffics.find(([, { healthCheckId }]) => isPendingCheckId(healthCheckId)) ?? [];
   const [own] = traffics.find(([, { healthCheckId }]) => !isPendingCheckId(healthCheckId)) ?? [];
-  if (pending && own && stacks.some(({ kind, deployed }) => kind === 'stop' && deployed.isMissing))
+  if (pending && own && stacks.some(({ id, deployed }) => id === STOP_STACK_ID && deployed.isMissing))
     throw new SetupError(
       `${pending} has a pending health check, but the stack Stop would also replace that of ${own}, which it has not created. For ${pending}, ${OWN_CHECK_ADVICE}, ${RUN_AGAIN_HINT}`,
     );

@@ -5,7 +5,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { mayMove } from '../../core/base/mode.ts';
 import { formatRaiseCommand } from '../../core/base/printed-commands.ts';
 import { runCheck } from '../../core/checks/run.ts';
-import { listOwnStacks } from '../../core/deploy-check/own-stacks.ts';
+import { listOwnStacks, STOP_STACK_ID } from '../../core/deploy-check/own-stacks.ts';
 import { needsHomeCheck } from '../../core/traffic/record/needs-home.ts';
 import { formatStopAdvice, maySetupChangeStrategy } from '../../core/traffic/record/stop-advice.ts';
 import { listFailoverPairBlockers, type StopTraffic } from '../../core/traffic/stop/pair.ts';
@@ -59,7 +59,7 @@ export async function planStop(
 async function findObstacle(context: SetupContext, app: ApplicationConfig): Promise<string | undefined> {
   const { config, flags, prompt } = context;
   // The stack Stop serves all applications or none, and would create the team's bucket and health checks again.
-  const stop = listOwnStacks(config).find(({ kind }) => kind === 'stop');
+  const stop = listOwnStacks(config).find(({ id }) => id === STOP_STACK_ID);
   if (stop !== undefined && !lacksCheckId(config) && (await readSettledStack(context, stop)).isMissing)
     return `Muster did not create your other health checks, so ${OWN_CHECK_ADVICE}`;
 
