@@ -1,7 +1,7 @@
 # GitHub Actions for the repository of muster.yaml: deploys each merged change. Run the first setup at a terminal.
 name: Deploy Muster
 on:
-  push: { branches: [main] }
+  push: { branches: [main], paths: ['dr/**'] } # so that no other merge undoes a `setup --mode observe`
 concurrency: deploy-muster # one at a time, and none is interrupted
 defaults:
   run: { working-directory: dr } # the folder of muster.yaml

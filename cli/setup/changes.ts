@@ -3,11 +3,12 @@ import { stringify } from 'yaml';
 import { colorText, getLayout } from '../../client/layout.ts';
 import { isMapping } from '../../core/base/config/key-paths.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { getMode } from '../../core/base/mode.ts';
+import { getMode, mayDeleteDatabase } from '../../core/base/mode.ts';
 import { listPersonAccounts } from '../../core/base/people.ts';
 import { withoutApplicationNames } from '../../core/config/application-names.ts';
 import { NOT_SHOWN_TEXT } from '../../core/config/secret-headers.ts';
 import { restartsTasks } from '../../core/config/task-restart.ts';
+import { hasDatabase } from '../../core/data/kinds.ts';
 import { unique } from '../../infra/grants/grant.ts';
 import { formatModeRights } from '../doctor/mode.ts';
 
@@ -28,7 +29,7 @@ export const formatSection = (title: string, lines: readonly string[]): string =
 /** Returns what differs between two configurations, removals first, and a last line that names those again. */
 export function describeChanges(deployed: Config, config: Config): { text: string; warning: string } {
   const changes = listChanges(toComparable(deployed), toComparable(config), []);
-  const removals = changes.filter(({ path, after }) => after === undefined || (path[2] === 'approver' && !after));
+  const removals = changes.filter(isRemoval);
   const rest = changes.filter((change) => !removals.includes(change));
   const isAuthority = ({ path }: Change): boolean => AUTHORITY_PATTERN.test(path.join('.'));
   const format = (change: Change): string => formatChange(change, deployed, config);
@@ -39,8 +40,13 @@ export function describeChanges(deployed: Config, config: Config): { text: strin
     formatSection('It adds or changes:', rest.filter((change) => !isAuthority(change)).map(format)),
   ].join('');
 
-  const lost = removals.map(({ path }) => path.join('.'));
+  const lost = removals.map(({ path, after }) => `${Array.isArray(after) ? 'items of ' : ''}${path.join('.')}`);
   return { text, warning: lost.length === 0 ? '' : `\nThis plan ${removes} ${lost.join(', ')}.` };
+}
+
+function isRemoval({ path, before, after }: Change): boolean {
+  if (Array.isArray(before) && Array.isArray(after)) return after.length < before.length;
+  return after === undefined || (path[2] === 'approver' && !after);
 }
 
 /** States the defaults that the parser leaves out: a deleted line `mode: drill` is no removal, but the right to move. */
@@ -48,9 +54,16 @@ function toComparable(config: Config): unknown {
   const written = withoutApplicationNames(config);
   const applications = Object.entries(written.applications).map(([name, app]) => [
     name,
-    { ...app, mode: getMode(app), restartTasks: restartsTasks(config.applications[name] ?? app) },
+    {
+      ...app,
+      ...(hasDatabase(app) && { database: { ...app.database, mayDelete: mayDeleteDatabase(app) } }),
+      mode: getMode(app),
+      approvers: app.approvers ?? 'all approvers',
+      restartTasks: restartsTasks(config.applications[name] ?? app),
+    },
   ]);
-  return JSON.parse(JSON.stringify({ ...written, applications: Object.fromEntries(applications) }));
+  const slack = { ...written.slack, approverGroup: written.slack.approverGroup ?? 'no restriction' };
+  return JSON.parse(JSON.stringify({ ...written, slack, applications: Object.fromEntries(applications) }));
 }
 
 function listChanges(before: unknown, after: unknown, path: readonly string[]): readonly Change[] {
@@ -69,8 +82,8 @@ function listChanges(before: unknown, after: unknown, path: readonly string[]): 
 /** A list goes by its items' names if it can, so that the removal of one service does not change all behind it. */
 function toEntries(value: unknown): ReadonlyMap<string, unknown> | undefined {
   if (!Array.isArray(value)) return isMapping(value) ? new Map(Object.entries(value)) : undefined;
-  const named = new Map(value.flatMap((item) => (typeof item?.name === 'string' ? [[item.name, item] as const] : [])));
-  return named.size === value.length ? named : undefined;
+  const named = new Map(value.map((item) => [item?.name ?? item?.home, item]));
+  return named.size === value.length && [...named.keys()].every((name) => typeof name === 'string') ? named : undefined;
 }
 
 function formatChange({ path, before, after }: Change, deployed: Config, config: Config): string {

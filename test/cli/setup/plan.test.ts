@@ -60,6 +60,8 @@ const inAccount = (externalId: string): Edit =>
     'blog.services.0.home.targetGroupArn': undefined,
     'blog.services.0.standby.targetGroupArn': undefined,
   });
+const TABLE = { kind: 'dynamodb-table', name: 'posts' };
+const BUCKET = { kind: 's3-bucket', home: 'blog-use2', standby: 'blog-usw2' };
 const PREFIXED = { 'deployment.resourcePrefix': 'prod-' };
 /** With so many services, a pattern and its exceptions are shorter than their names. */
 const sharePrefix =
@@ -96,8 +98,30 @@ const CHANGES: readonly (readonly [string, Edit, Edit, readonly string[]])[] = [
   [
     'a list of values',
     same,
-    set({ 'blog.verify.resolvers': ['9.9.9.9'] }),
-    ['resolvers: [1.1.1.1, 8.8.8.8] → [9.9.9.9]'],
+    set({ 'blog.verify.resolvers': ['1.1.1.1', '9.9.9.9'] }),
+    ['resolvers: [1.1.1.1, 8.8.8.8] → [1.1.1.1, 9.9.9.9]'],
+  ],
+  [
+    'a shorter list',
+    same,
+    set({ 'blog.verify.resolvers': ['1.1.1.1'] }),
+    [REMOVES, '[1.1.1.1, 8.8.8.8] → [1.1.1.1]', 'This plan REMOVES items of applications.blog.verify.resolvers.'],
+  ],
+  [
+    'a table that is removed beside a bucket',
+    set({ 'blog.data': [TABLE, BUCKET] }),
+    set({ 'blog.data': [BUCKET] }),
+    [REMOVES, '- applications.blog.data.posts: {'],
+  ],
+  [
+    'deleted restrictions',
+    set({
+      'blog.database.mayDelete': false,
+      'blog.approvers': ['ana', 'bo', 'chen'],
+      'slack.approverGroup': 'S0ONCALL',
+    }),
+    set({ 'slack.approverGroup': undefined }),
+    [AUTHORITY, 'S0ONCALL → no restriction', 'mayDelete: false → true', '[ana, bo, chen] → all approvers'],
   ],
   [
     'a removed service',
