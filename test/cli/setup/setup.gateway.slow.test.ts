@@ -23,5 +23,7 @@ test('with `entrance: api-gateway`, setup puts the API’s URL in the Slack mani
   const { settings } = JSON.parse(link.searchParams.get('manifest_json') ?? '');
   expect(settings.interactivity.request_url).toBe('https://slack000.execute-api.us-west-2.amazonaws.com/');
   expect(said).not.toContain('would change');
-  expect(said).toMatch(/The self-test passed.*strategy stop: run npx --no-install muster setup --mode move blog$/s);
+  expect(said).toMatch(
+    /The self-test passed.*strategy stop: run npx --no-install muster setup --mode move blog\n\nCommit \S+muster\.yaml/s,
+  );
 }, 300_000);
