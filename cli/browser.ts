@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { printNote, printText } from '../client/layout.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
-import { withQuietBlog } from '../sandbox/browser/first-visit.ts';
+import { withQuietBlog, withShopTargets } from '../sandbox/browser/first-visit.ts';
 import { type Page, serve } from '../sandbox/browser/server.ts';
 import { Stage } from '../sandbox/browser/stage.ts';
 import { loadArtifacts, loadScenarioDeployment } from './artifacts.ts';
@@ -34,7 +34,7 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
 
   const config = await loadSimulatedConfig(values.config);
   printObeyedModes(config);
-  const freePlayConfig = withQuietBlog(config);
+  const freePlayConfig = withShopTargets(withQuietBlog(config));
   const stage = new Stage({
     config,
     load: async (scenario) =>

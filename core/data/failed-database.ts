@@ -1,6 +1,8 @@
 import type { ClusterObserved } from '../aws/topology.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
+import type { DatabasePart } from './database-rules.ts';
 import { isHeadless, isLastingFailure } from './database-state.ts';
+import { formatDatabaseCommand, isDatabaseStopped } from './stopped-database.ts';
 
 type DatabaseStatuses = Pick<ClusterObserved, 'status' | 'instances'>;
 
@@ -30,12 +32,26 @@ export function findDatabaseFailure(database: ClusterObserved): string | undefin
 const formatEventsCommand = (region: string): `aws ${string}` =>
   `aws rds describe-events --region ${region} --duration 1440`;
 
-export const formatDatabaseRepair = (region: string): `${string}aws ${string}` =>
-  `repair it in RDS, whose events may show the cause: ${formatEventsCommand(region)}`;
+const formatStart = (status: string): string => (status === 'stopping' ? 'start it once it has stopped' : 'start it');
+
+export function formatDatabaseRepair(
+  region: string,
+  status = '',
+  database?: Pick<DatabasePart, 'kind' | 'name'>,
+): `${string}aws ${string}` {
+  if (database === undefined || !isDatabaseStopped(status))
+    return `repair it in RDS, whose events may show the cause: ${formatEventsCommand(region)}`;
+  const part = database.kind === 'database instance' ? 'instance' : 'cluster';
+  return `${formatStart(status)}: aws rds start-db-${part} --region ${region} --db-${part}-identifier ${database.name}`;
+}
+
+/** Returns the next action of a refusal, or undefined unless the database is stopped. */
+export const findStartAdvice = ({ arn, status }: Pick<ClusterObserved, 'arn' | 'status'>): string | undefined =>
+  isDatabaseStopped(status) ? `First ${formatStart(status)}: \`${formatDatabaseCommand('start', arn)}\`.` : undefined;
 
 /** Returns the refusal of a planned move to a database that cannot serve, or undefined. */
 export function checkTargetServes(target: ClusterObserved, region: string): Refusal | undefined {
   const why = findDatabaseFailure(target);
   const next = `Repair it in RDS, then try again. Its events may show the cause: \`${formatEventsCommand(region)}\`.`;
-  return why === undefined ? undefined : refuse('database-not-ready', { why, next });
+  return why === undefined ? undefined : refuse('database-not-ready', { why, next: findStartAdvice(target) ?? next });
 }

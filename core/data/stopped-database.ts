@@ -1,7 +1,7 @@
 export const isDatabaseStopped = (status: string): boolean => status === 'stopped' || status === 'stopping';
 
 /** Returns the command that describes, starts or stops the RDS instance or cluster with this ARN. */
-function formatDatabaseCommand(verb: 'describe' | 'start' | 'stop', arn: string): string {
+export function formatDatabaseCommand(verb: 'describe' | 'start' | 'stop', arn: string): string {
   const [, , , region, , type, name] = arn.split(':');
   const part = type === 'db' ? 'instance' : 'cluster';
   return `aws rds ${verb}-db-${part}${verb === 'describe' ? 's' : ''} --region ${region} --db-${part}-identifier ${name}`;

@@ -58,6 +58,15 @@ export interface Verdict {
   readonly reasons: readonly StoredReason[];
   /** The parts that the answer does not cover. */
   readonly notChecked: readonly string[];
+  /** It changes no answer, because no rescue is refused. Absent in an outage, and while a move runs. */
+  readonly plannedRefusal?: PlannedRefusal | undefined;
+}
+
+/** Why Muster would refuse a move that can wait, by the last hourly checks. `what` is plain, with no full stop. */
+export interface PlannedRefusal {
+  readonly move: 'promote' | 'failback';
+  readonly code: 'nothing-to-stop' | 'stream-repeats' | 'unsafe-move';
+  readonly what: string;
 }
 
 /** The contribution of one source of evidence to a readiness verdict. Passes and warnings contribute nothing. */
@@ -69,6 +78,9 @@ export type VerdictPart =
       readonly isOfHealthPage?: boolean;
     })
   | { readonly notChecked: string };
+
+export const refusesMove = ({ plannedRefusal }: Verdict, move: PlannedRefusal['move']): boolean =>
+  plannedRefusal?.move === move;
 
 /** Returns whether to offer a drill: the action that a view names is a drill, or one is due and nothing is known to fail. */
 export const shouldOfferDrill = ({ reasons }: Verdict, isDue: boolean): boolean =>

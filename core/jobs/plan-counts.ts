@@ -29,5 +29,5 @@ export function addStandbyJobs(
 
   const filled = [...(counted?.filled ?? []), ...filledQueues.filter((queue) => !counted?.empty.includes(queue))];
   const pair = listIdleQueues(app).find(({ home }) => filled.includes(home));
-  return { ...(pair && { unsafeMove: describeStandbyJobs(app.standby, pair) }), ...evidence };
+  return { ...(pair && { unsafeMove: describeStandbyJobs(app, pair) }), ...evidence };
 }

@@ -20,10 +20,7 @@ export function withRequestRefusals(result: PlanResult, app: ApplicationConfig, 
   if (!result.ok || !isMove(result.value.plan) || !mayMove(app)) return result;
   const { plan, facts } = result.value;
   const { replayWarning, unlistedQueues = [], unsafeMove } = topology.earlier ?? {};
-
-  // A health check may have moved users away from a failing home, and the watch may know more than this observation.
-  const mayUsersFail = facts.alert !== undefined || classifyUsers(facts.users) === 'suspect' || isRescue(app, topology);
-  const canWait = !plan.forced && facts.verdict === 'healthy' && !mayUsersFail && !topology.isFailbackUnfinished;
+  const canWait = canMoveWait(result, app, topology);
 
   const stopRefusal = canWait && areUsersServed(facts.users) ? checkOneWriter(plan, app, topology) : undefined;
   if (stopRefusal !== undefined) return err(stopRefusal);
@@ -44,6 +41,14 @@ export function withRequestRefusals(result: PlanResult, app: ApplicationConfig, 
     return err(refuse('unlisted-queues', { queues: unlistedQueues.join(', '), application: plan.application }));
 
   return result;
+}
+
+export function canMoveWait(result: PlanResult, app: ApplicationConfig, topology: Topology): boolean {
+  if (!result.ok) return false;
+  const { plan, facts } = result.value;
+  // A health check may have moved users away from a failing home, and the watch may know more than this observation.
+  const mayUsersFail = facts.alert !== undefined || classifyUsers(facts.users) === 'suspect' || isRescue(app, topology);
+  return !plan.forced && facts.verdict === 'healthy' && !mayUsersFail && !topology.isFailbackUnfinished;
 }
 
 /** Returns a name that sends users to both regions once a failback has restored its record sets. */

@@ -1,7 +1,7 @@
 /** Readiness's findings about the functions and workflows that muster.yaml lacks, as far as plans use them. */
 
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { formatFindingId, hasIdPrefix } from '../checks/finding-ids.ts';
+import { formatFindingId } from '../checks/finding-ids.ts';
 import { listServicesOfKind } from '../compute/rules.ts';
 import { hasDatabase } from '../data/kinds.ts';
 import { listGuardedTables } from '../data/stores.ts';
@@ -20,7 +20,3 @@ export const listSolvedIdPrefixes = (app: ApplicationConfig): readonly string[] 
   ...listMappings(app).map(({ home }) => `${CONSUMER_PREFIX}${home.uuid} `),
   ...listServicesOfKind(app, 'lambda').flatMap(({ home }) => home.functions.map((name) => `${TASK_PREFIX}${name} `)),
 ];
-
-/** Returns whether muster.yaml has gained a finding's consumer or task since readiness ran, which may be an hour ago. */
-export const isListedSince = (finding: { readonly id: string }, app: ApplicationConfig): boolean =>
-  hasIdPrefix(finding, listSolvedIdPrefixes(app));

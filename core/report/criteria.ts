@@ -152,6 +152,16 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   ];
 }
 
+/** Whether a move has met each target that was in force, as its report says. */
+export type MoveTargets = Readonly<Record<'RTO' | 'RPO', Conclusion>>;
+
+/** Returns undefined unless a move with targets has ended with a report. */
+export function evaluateMoveTargets(operation: Operation, app: ApplicationConfig | undefined): MoveTargets | undefined {
+  if (app?.targets === undefined || operation.ended?.report === undefined) return undefined;
+  const [RTO, RPO] = evaluateCriteria(operation, app).map(({ conclusion }) => conclusion);
+  return RTO && RPO && { RTO, RPO };
+}
+
 function listIsolationCriteria(operation: Operation, app: ApplicationConfig | undefined): readonly ReportCriterion[] {
   const { result, detail: how = '' } = findIsolationResult(operation) ?? {};
   const [metFields, missedFields] = [

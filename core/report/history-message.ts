@@ -56,15 +56,17 @@ function formatOperation(operation: PastOperation, shouldNameApp: boolean): stri
   return `• ${formatSlackDateTime(requestedAt)} *${title}${shouldNameApp ? ` of ${application}` : ''}* ${[...parts, ...refusalNotes].join('; ')}. \`${id}\``;
 }
 
-function formatOutcome({ outcome, took_s, why, hasStartedNothing }: PastOperation): string {
+function formatOutcome({ outcome, took_s, why, failedChecks, hasStartedNothing }: PastOperation): string {
   if (outcome === null || took_s === null) return 'is under way';
-  const reasonText = outcome === 'succeeded' || !why ? '' : ` (${quoteOutcome(outcome, why, 90)})`;
+  const reasonText = outcome === 'succeeded' || !why ? '' : ` (${quoteOutcome(outcome, failedChecks ?? why, 90)})`;
   return `${outcome} after ${formatDuration(took_s)}${reasonText}${hasStartedNothing ? NOTHING_STARTED_CLAUSE : ''}`;
 }
 
 /** Formats the downtime and data loss of a move. Empty for other operations, which measure neither. */
-const formatMeasurements = ({ says }: PastOperation): readonly string[] =>
-  says === undefined ? [] : [`downtime ${quoteText(says.downtime)}, writes lost: ${quoteText(says.loss, 260)}`];
+const formatMeasurements = ({ says, targets }: PastOperation): readonly string[] => [
+  ...(says ? [`downtime ${quoteText(says.downtime)}, writes lost: ${quoteText(says.loss, 260)}`] : []),
+  ...(targets ? [`RTO ${targets.RTO}, RPO ${targets.RPO}`] : []),
+];
 
 /** Returns the recovery times of the runs on this page, oldest first, which shows whether they improve. */
 function formatTrendLines(newestFirst: readonly PastOperation[]): readonly string[] {

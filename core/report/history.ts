@@ -1,14 +1,15 @@
 import type { Config } from '../base/config/schema.ts';
-import type { OperationKind } from '../base/kinds.ts';
+import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 import { formatNamesById } from '../base/people.ts';
 import type { LedgerEvent, OperationOutcome } from '../events/events.ts';
+import { listDrillChecks } from '../flows/drill-checks.ts';
 import { hasDrillStartedNothing } from '../operation/drill-growth.ts';
 import type { Operation } from '../operation/operation.ts';
 import { getRunMode, type RunMode } from '../plan/live-drill.ts';
 import { getApprovedApp } from '../plan/terms.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../slack/messages/measured.ts';
 import { getElapsed_s, getOperationKindTitle } from '../wording/text.ts';
-import { getCurrentLoss_s, toPastRunMetrics } from './criteria.ts';
+import { evaluateMoveTargets, getCurrentLoss_s, type MoveTargets, toPastRunMetrics } from './criteria.ts';
 import { listReportedVotes, type ReportedVote } from './people.ts';
 import { listRounds, type RoundDecision } from './rounds.ts';
 import { stripMrkdwn } from './strip-mrkdwn.ts';
@@ -34,6 +35,8 @@ export interface PastOperation {
   /** Null while the operation is running. */
   readonly outcome: OperationOutcome | null;
   readonly why: string | null;
+  /** What the failed checks of a drill found. Views show it in place of `why`, which repeats the outcome. */
+  readonly failedChecks?: string;
   /** Set for a drill that passed without starting a new task. */
   readonly hasStartedNothing?: true;
   /** The time from the request to the end of the operation. */
@@ -46,6 +49,8 @@ export interface PastOperation {
    * moved.
    */
   readonly says?: { readonly downtime: string; readonly loss: string };
+  /** Absent if nothing was moved, or muster.yaml had no `targets` then. */
+  readonly targets?: MoveTargets;
   /** Votes that did not count. */
   readonly refused: readonly ReportedVote[];
 }
@@ -77,6 +82,9 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
   const { id, application, plan, ended } = operation;
   const { requester, reason, draftedAt, requestedAt = draftedAt } = operation.request;
   const metrics = toPastRunMetrics(operation, getApprovedApp(operation));
+  const targets = evaluateMoveTargets(operation, getApprovedApp(operation));
+  const checks = KIND_TRAITS[plan.kind].hasVerdict && ended?.outcome === 'failed' ? listDrillChecks(operation) : [];
+  const failedChecks = checks.flatMap(({ name, result, says }) => (result === 'fail' ? `${name}: ${says}` : []));
   const approvals = listRounds(operation, config);
   const firstApproval = approvals.find(({ decision }) => decision === 'approved');
 
@@ -94,6 +102,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
     approval_s: firstApproval?.at == null ? null : getElapsed_s(requestedAt, firstApproval.at),
     outcome: ended?.outcome ?? null,
     why: ended?.why ?? null,
+    ...(failedChecks.length > 0 && { failedChecks: failedChecks.join('; ') }),
     ...(ended?.outcome === 'succeeded' && hasDrillStartedNothing(operation) && { hasStartedNothing: true }),
     took_s: ended === undefined ? null : getElapsed_s(requestedAt, ended.at),
     recovery_s: metrics?.recovery_s ?? null,
@@ -106,6 +115,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
             loss: stripMrkdwn(formatMeasuredLoss(operation)),
           },
         }),
+    ...(targets && { targets }),
     refused: listReportedVotes(votes, config).filter(({ refusal }) => refusal !== null),
   };
 }

@@ -93,6 +93,6 @@ function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operati
     `*Writes lost:* ${formatMeasuredLoss(operation)}.`,
     ...formatJobsLines([operation]),
     ...listRedriveAdvice(findMoveJobs(operation)),
-    `*Targets:* ${verdictTexts.join('. ')}.`,
+    `*${criteria[0]?.target === null ? 'Checks' : 'Targets'}:* ${verdictTexts.join('. ')}.`,
   ];
 }

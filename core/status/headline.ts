@@ -1,7 +1,7 @@
 import { withManualAdvice } from '../base/manual-advice.ts';
 import { formatModeLine, mayMove } from '../base/mode.ts';
-import { PENDING_RECHECK } from '../events/verdict.ts';
-import { formatVerdict } from '../evidence/verdict/format.ts';
+import { PENDING_RECHECK, refusesMove } from '../events/verdict.ts';
+import { formatPlannedRefusal, formatVerdict } from '../evidence/verdict/format.ts';
 import { formatNotWatched } from '../operation/entrances.ts';
 import { pickByMove } from '../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
@@ -113,6 +113,7 @@ function listSituation(status: StatusFacts): readonly string[] {
     status.repairs && !status.writerDown ? escapeEntities(status.repairs) : undefined,
     formatMoveState(status),
     formatReadinessDuringOperation(status),
+    formatRefusal(status),
     formatMissingRecords(status),
     formatRoutedNowhere(getNextMove(status), standby.region),
     // Add the dispute only while the application is away. At home, the promote's refusal already explains it.
@@ -243,6 +244,14 @@ function formatReadiness(status: StatusFacts): string {
   const needsAdvice = verdict.answer !== 'ready' && isOutage(users) && isPromoteSettled;
   const verdictText = formatVerdict(application, standby.region, verdict, status, isOutage(users), mayUsersFail(users));
   return `${verdictText}${needsAdvice && canRecord ? formatPromoteAdvice(status, ' You can still promote.') : ''}`;
+}
+
+/** At home, the verdict stands before this sentence, and the next action follows it. */
+function formatRefusal({ application, operation, verdict }: StatusFacts): string | undefined {
+  const { plannedRefusal, reasons } = verdict;
+  if (plannedRefusal === undefined || operation !== null) return undefined;
+  if (refusesMove(verdict, 'promote')) return formatPlannedRefusal(plannedRefusal, reasons[0]?.what);
+  return `${formatPlannedRefusal(plannedRefusal)} Run \`/dr readiness ${application}\`.`;
 }
 
 function formatReadinessDuringOperation(status: StatusFacts): string | undefined {

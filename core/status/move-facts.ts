@@ -1,5 +1,5 @@
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
-import { shouldOfferDrill } from '../events/verdict.ts';
+import { refusesMove, shouldOfferDrill } from '../events/verdict.ts';
 import { canRebuildStandby } from '../flows/follow-ups.ts';
 import { chooseNextMove, isAtHome, type MoveFacts, type NextMove, pickByMove } from '../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../plan/assessment/watch-findings.ts';
@@ -86,6 +86,7 @@ export function getNextMove(status: StatusFacts): NextMove {
       'routed-nowhere': outageObstacles.includes('routed-nowhere'),
       'standby-no-better': !isAdoption && promote.ready && promote.stay !== null,
       'home-no-better': status.homeDatabaseDown !== undefined || outageObstacles.includes('home-no-better'),
+      'planned-refusal': refusesMove(status.verdict, 'failback'),
     },
   });
 }

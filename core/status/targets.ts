@@ -25,6 +25,8 @@ export interface TargetStatus {
   readonly answer: 'met' | 'missed' | 'at risk' | 'not proven';
   /** The evidence, as plain text. */
   readonly why: string;
+  /** Set for `not proven`: what would prove the target, as a sentence. */
+  readonly proof?: string;
   /** The id of the move that `why` cites. */
   readonly move?: string;
 }
@@ -68,8 +70,11 @@ export function assessTargets(
   const promotes = evidence.value.filter(isEndedPromote);
   const drill = evidence.value.find(isPassedStandbyDrill);
   const assess = (target_s: number, estimate: Figure, move: Operation | undefined, measure: typeof measureLoss) => {
-    const unproven = estimate.least_s > target_s ? 'at risk' : 'not proven';
-    if (move?.ended === undefined) return { answer: unproven, why: estimate.text } as const;
+    const unproven =
+      estimate.least_s > target_s
+        ? ({ answer: 'at risk' } as const)
+        : ({ answer: 'not proven', proof: describeProof(app, target_s, estimate, move) } as const);
+    if (move?.ended === undefined) return { ...unproven, why: estimate.text };
 
     const { least_s, most_s, text } = measure(move);
     const { forced } = move.plan;
@@ -80,7 +85,8 @@ export function assessTargets(
 
     // A planned move waits neither for an alert nor for a failover, so the whole estimate must fit too.
     const fits = [most_s, forced ? estimate.least_s : estimate.most_s].every((one) => one !== null && one <= target_s);
-    return { answer: fits && mayMove(app) && !isTooOld(move, now) ? 'met' : unproven, why, move: move.id } as const;
+    const isMet = fits && mayMove(app) && !isTooOld(move, now);
+    return { ...(isMet ? ({ answer: 'met' } as const) : unproven), why, move: move.id };
   };
 
   // A planned move loses nothing whatever the lag, so it counts only if that was refuted.
@@ -89,6 +95,15 @@ export function assessTargets(
     { ...rto, ...assess(rto.target_s, estimateRecovery(app, drill), promotes[0], measureDowntime) },
     { ...rpo, ...assess(rpo.target_s, estimateLoss(app, drill, liveLag_ms), lossMove, measureLoss) },
   ];
+}
+
+/** Names the least disruptive move that can give "met". */
+function describeProof(app: ApplicationConfig, target_s: number, { most_s }: Figure, cited?: Operation): string {
+  if (!mayMove(app)) return 'Only a move can prove it, and that needs mode: move.';
+  if (most_s !== null && most_s <= target_s) return 'A live drill within the target would prove it.';
+  if (cited?.plan.forced) return 'A later rescue would prove it, if its upper bound is within the target.';
+  const otherWay = most_s === null ? '' : `, unless you raise the target to ${Math.ceil(most_s / 60)} min`;
+  return `No drill can prove it${otherWay}. A forced move in an outage would, if it stays within the target.`;
 }
 
 const formatEndDay = (operation: Operation | undefined): string | undefined => operation?.ended?.at.slice(0, 10);
@@ -142,7 +157,7 @@ function estimateRecovery(app: ApplicationConfig, drill: Operation | undefined):
 /** A lag is the likely loss, and no bound. A drill has no figure for a read replica. */
 function estimateLoss(app: ApplicationConfig, drill: Operation | undefined, liveLag_ms?: number): Figure {
   const lag_ms = liveLag_ms ?? findLargestFigure(drill, 'check-database');
-  if (lag_ms === undefined) return { least_s: 0, most_s: null, text: 'only a forced move shows the loss' };
+  if (lag_ms === undefined) return { least_s: 0, most_s: null, text: 'no drill has measured a replication lag' };
   const when = liveLag_ms === undefined ? `on ${formatEndDay(drill)}` : 'now';
   const scope = listStores(app).length > 0 ? ', without tables and buckets' : '';
   const least_s = lag_ms / 1000;
@@ -151,7 +166,7 @@ function estimateLoss(app: ApplicationConfig, drill: Operation | undefined, live
 
 /** Returns one plain line for each objective. */
 export const formatTargets = (targets: readonly TargetStatus[] = []): readonly string[] =>
-  targets.map(({ objective, target_s, answer, why, move }) => {
+  targets.map(({ objective, target_s, answer, why, proof, move }) => {
     const advice = answer === 'missed' ? ` Remove the cause that the report of ${move} shows, and run a drill.` : '';
-    return `${objective} of ${formatDuration(target_s)} ${answer}: ${why}.${advice}`;
+    return `${objective} of ${formatDuration(target_s)} ${answer}: ${why}.${proof ? ` ${proof}` : advice}`;
   });

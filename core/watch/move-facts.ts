@@ -74,6 +74,7 @@ function toFacts(evidence: Evidence, { home, standby }: Regions, lacksAccess: bo
       'routed-nowhere': doUsersFail && users?.routedTo.length === 0 && users.writer !== home && doOnlyUsersFail,
       'standby-no-better': isNoBetter(standby),
       'home-no-better': isNoBetter(home),
+      'planned-refusal': false,
     },
   };
 }

@@ -1,10 +1,8 @@
 import { GetEventSourceMappingCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { findAcceptName } from '../../core/checks/finding-ids.ts';
 import { formatReplayWarning, isGlobalTableStream, listPossibleReplayers } from '../../core/data/streams.ts';
-import { isUncrossedSince } from '../../core/jobs/crossed-queues.ts';
+import { findUnsafeFinding } from '../../core/evidence/verdict/planned-refusal.ts';
 import type { EarlierEvidence } from '../../core/plan/assessment/assessment.ts';
-import { isListedSince } from '../../core/plan/unlisted-work.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { createClientConfig } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
@@ -31,18 +29,12 @@ export async function withCurrentJobEvidence(
     return doesReplay ? [name] : [];
   });
 
-  const { accept = [], leaveOut = [] } = app.readiness ?? {};
+  const { leaveOut = [] } = app.readiness ?? {};
   const isAccepted = leaveOut.some(({ check }) => check === 'pending-jobs');
   const queues = unlistedQueues.filter(
     (name) => !isAccepted && !app.queues?.some(({ home, standby }) => home === name || standby === name),
   );
-  const unsafe = unsafeFindings.find(
-    (one) =>
-      !isListedSince(one, app) &&
-      !isUncrossedSince(one, app) &&
-      accept.every(({ name }) => name !== findAcceptName(one)) &&
-      leaveOut.every(({ check }) => !one.checks.includes(check)),
-  );
+  const unsafe = findUnsafeFinding(unsafeFindings, app);
 
   return {
     ...(unsafe && {

@@ -37,3 +37,13 @@ export async function remindAndSkipTo(world: World, end_ms: number): Promise<voi
   await lambda.invoke(deployment.region, getDeployedFunctionName('reminders'), {});
   await skipTime(world, end_ms - clock.now_ms());
 }
+
+/** Gives the example's shop targets that a live drill can prove. The file has none, because teams copy it. */
+export function withShopTargets(config: Config): Config {
+  const { shop } = config.applications;
+  if (shop === undefined || shop.targets !== undefined || !isExample(config)) return config;
+  return {
+    ...config,
+    applications: { ...config.applications, shop: { ...shop, targets: { rto_minutes: 15, rpo_s: 60 } } },
+  };
+}

@@ -183,9 +183,11 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
     if (findReplicationSourceArn(standby) === undefined)
       return [checkNonReplicaStandby(app, context, standby, home), skip('smaller '), ...warnings];
     const failure = findDatabaseFailure(toClusterObserved(app, standby));
+    const part = { kind: 'database instance', name: database.standby } as const;
+    const repair = formatDatabaseRepair(app.standby, standby.DBInstanceStatus, part);
     if (failure !== undefined)
       return [
-        addPlace({ side: 'standby' }, fail(`failed ${database.standby}`, failure, formatDatabaseRepair(app.standby))),
+        addPlace({ side: 'standby' }, fail(`failed ${database.standby}`, failure, repair)),
         skip('smaller '),
         ...warnings,
       ];

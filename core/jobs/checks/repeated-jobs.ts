@@ -80,6 +80,6 @@ async function checkStandbyJobs(context: CheckContext, pair: QueuePair, id: stri
   if (Number(ApproximateNumberOfMessages) === 0) return [{ verdict: 'pass', endedId: id }];
   if (!isStandbyAtRest) return [skip(id)];
 
-  const { what, fix } = describeStandbyJobs(app.standby, pair);
+  const { what, fix } = describeStandbyJobs(app, pair);
   return [warn(id, what, fix)];
 }

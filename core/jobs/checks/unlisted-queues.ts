@@ -3,8 +3,7 @@ import { getOtherSide, SIDES } from '../../base/side.ts';
 import { type CheckContext, type CheckOutcome, skipIfReadFailed, warn } from '../../checks/check.ts';
 import { formatFindingId, formatUnlistedQueueId } from '../../checks/finding-ids.ts';
 import { keepsOwnJobs } from '../../plan/job-notices.ts';
-import type { QueuePair } from '../../plan/standby-jobs.ts';
-import { CROSSED_PREFIX, formatCrossedId } from '../crossed-queues.ts';
+import { CROSSED_PREFIX, formatCrossedId, type QueuePair } from '../../plan/standby-jobs.ts';
 import { type FoundPair, findQueuePairs, listFleetQueues } from './queue-pairs.ts';
 
 const UNLISTED_PREFIX = formatFindingId({ kind: 'unlisted-queue', subject: '' });

@@ -27,6 +27,8 @@ const PREVENTED_MOVES = {
   'dead-address': ['failback'],
   'standby-no-better': ['promote', 'put-back'],
   'home-no-better': ['failback'],
+  /** A finding of readiness refuses a move that can wait. Views offer a promote only when it cannot. */
+  'planned-refusal': ['failback'],
 } as const satisfies Record<string, readonly OfferedMove[]>;
 
 export type Obstacle = keyof typeof PREVENTED_MOVES;

@@ -31,7 +31,7 @@ export function explainRetry(operation: Operation, state: StepState): readonly s
   if (isPausedBeforeMove(state)) return [];
   if (findRelapse(operation, state)?.isGateClear) return ['*Retry* checks again, and continues the move.'];
   return state.pause?.cause === 'stalled'
-    ? [`*Retry* asks you again in ${ASK_AFTER_STALL_S / 60} minutes.`]
+    ? [`*Retry* tries for ${ASK_AFTER_STALL_S / 60} more minutes, then asks.`]
     : [`*Retry* ${formatRetryEffect(state.step, operation.plan, getApprovedApp(operation))}`];
 }
 

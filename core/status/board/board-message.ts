@@ -9,7 +9,7 @@ import { renderApplicationButton, renderDetailsButton, renderOpenRequestButton }
 import { formatPastTime } from '../headline.ts';
 import type { Board, BoardRow } from './board.ts';
 import { type BoardEntry, STANDBY_CONDITIONS } from './entry.ts';
-import { formatNextCommand, formatOperationLine, listRemarks, listTags } from './row-text.ts';
+import { formatFirstNote, formatNextCommand, formatOperationLine, listRemarks, listTags } from './row-text.ts';
 import { BOARD_STATES, isAsBadAs, isQuiet } from './states.ts';
 
 /** Further rows become one line for each state. */
@@ -118,9 +118,11 @@ function listFoldedLines({ entries, rows }: Board): readonly string[] {
   const quiet = folded.filter(({ state }) => isQuiet(state));
   const others = folded.filter(({ state }) => !isQuiet(state));
 
-  const stateLines = [...groupBy(others, ({ state }) => state)].flatMap(([state, alike]) =>
-    listNameLines(`${BOARD_STATES[state].sign} *${BOARD_STATES[state].title}:*`, alike),
-  );
+  const stateLines = [...groupBy(others, ({ state }) => state)].flatMap(([state, alike]) => {
+    const lines = listNameLines(`${BOARD_STATES[state].sign} *${BOARD_STATES[state].title}:*`, alike);
+    const reason = state === 'not-ready' ? formatFirstNote(alike) : undefined;
+    return reason === undefined ? lines : [...lines, reason];
+  });
   const getSummary = ({ app, users }: BoardEntry): string => `${users}, ${mayMove(app) ? '' : 'standby '}ready`;
   const quietLines = [...groupBy(quiet, getSummary)].flatMap(([summary, alike]) => {
     const sign = alike.every(({ isServed }) => isServed) ? BOARD_STATES.ready.sign : BOARD_STATES.unknown.sign;

@@ -2,14 +2,17 @@ import type { AnswerPart } from '../../slack/query-result.ts';
 import { formatList, stripBold } from '../../wording/block-kit.ts';
 import type { Board, BoardRow } from './board.ts';
 import type { BoardEntry } from './entry.ts';
-import { formatNextCommand, formatOperationLine, listRemarks, listTags } from './row-text.ts';
+import { formatFirstNote, formatNextCommand, formatOperationLine, listRemarks, listTags } from './row-text.ts';
 import { BOARD_STATES } from './states.ts';
 
 const HEADINGS = ['APPLICATION', 'STATE', 'USERS', 'STANDBY OR MOVE'];
 
 /** Returns the board for a terminal: the verdict, a line for every application, and the next steps. Pure. */
 export function listBoardParts({ entries, rows, verdict }: Board): readonly AnswerPart[] {
-  const steps = rows.flatMap(listNextSteps);
+  const folded = entries.filter((one) => one.state === 'not-ready' && rows.every((row) => !row.entries.includes(one)));
+  const reason = formatFirstNote(folded);
+  const foldedLines = reason === undefined ? [] : [`  ${formatNames(folded)} (NOT ready):`, `    ${stripBold(reason)}`];
+  const steps = [...rows.flatMap(listNextSteps), ...foldedLines];
   return [
     `*${verdict}*`,
     '',
@@ -17,6 +20,12 @@ export function listBoardParts({ entries, rows, verdict }: Board): readonly Answ
     ...(steps.length === 0 ? [] : ['', '*Next*', ...steps]),
   ];
 }
+
+const formatNames = (entries: readonly BoardEntry[]): string =>
+  formatList(
+    entries.map(({ application }) => application),
+    4,
+  );
 
 function listCells(entry: BoardEntry): readonly string[] {
   const { application, operation, state, target, users } = entry;
@@ -32,8 +41,7 @@ function listNextSteps(row: BoardRow): readonly string[] {
   const command = formatNextCommand(row);
   if (remarks.length === 0 && command === undefined) return [];
 
-  const names = row.entries.map(({ application }) => application);
-  const subject = row.promotedGroup ? `group ${row.promotedGroup.name}` : formatList(names, 4);
+  const subject = row.promotedGroup ? `group ${row.promotedGroup.name}` : formatNames(row.entries);
   return [
     `  ${subject}:`,
     ...remarks.map((remark) => `    ${stripBold(remark).replaceAll('\n', ' ')}`),

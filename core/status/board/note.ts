@@ -1,5 +1,6 @@
 import { mayDrill, mayMove } from '../../base/mode.ts';
 import type { Verdict } from '../../events/verdict.ts';
+import { formatPlannedRefusal } from '../../evidence/verdict/format.ts';
 import type { NextMove } from '../../plan/assessment/next-move.ts';
 import { mayUsersFail } from '../../plan/assessment/watch-findings.ts';
 import { ROLLBACK_ADVICE, ROLLBACK_FIRST } from '../../plan/placement/rollback-advice.ts';
@@ -39,7 +40,14 @@ export function findFault(facts: BoardFacts): string | undefined {
     users?.stoppedFunctions && `${users.stoppedFunctions}.`,
     pageFailure && `It passes its health check, but ${pageFailure}.`,
     ...faults,
+    findRefusal(facts),
   ].find((sentence) => typeof sentence === 'string');
+}
+
+/** A row at home that is not ready offers no move, and has its own reason. */
+function findRefusal({ isAway, operation, verdict }: BoardFacts): string | undefined {
+  if (verdict === 'pending' || operation !== undefined || (!isAway && verdict.answer !== 'ready')) return undefined;
+  return verdict.plannedRefusal && formatPlannedRefusal(verdict.plannedRefusal);
 }
 
 /** Returns the row's one remark, in mrkdwn: the one that changes what the reader does next. */

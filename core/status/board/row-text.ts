@@ -25,16 +25,21 @@ export function formatOperationLine({ entries, lead: { application, operation } 
   return `${title}${subject}: ${escapeEntities(phase)}${url === undefined ? '' : `. <${url}|Open its message>`}`;
 }
 
+/** Returns the first note, with its application's name unless all share it. */
+export function formatFirstNote(entries: readonly BoardEntry[]): string | undefined {
+  const noted = entries.find(({ note }) => note !== undefined);
+  const isNoteShared = entries.every(({ note }) => note === noted?.note);
+  return noted && `${isNoteShared ? '' : `${noted.application}: `}${noted.note}`;
+}
+
 /** Returns the row's sentences in mrkdwn, a line for each. */
 export function listRemarks(row: BoardRow): readonly string[] {
   const { entries, lead } = row;
   if (lead.state === 'drill-due') return formatDrillLine(entries);
 
-  const noted = entries.find(({ note }) => note !== undefined);
-  const isNoteShared = entries.every(({ note }) => note === noted?.note);
   const runbook = `npx --no-install muster runbook ${getTypedName(row)}`;
   return [
-    noted && `${isNoteShared ? '' : `${noted.application}: `}${noted.note}`,
+    formatFirstNote(entries),
     lead.action === 'runbook' && !lead.note?.includes(runbook) ? `To move it by hand: \`${runbook}\`` : undefined,
     lead.caution,
     formatTaskLine(row),

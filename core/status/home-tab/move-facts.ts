@@ -1,4 +1,5 @@
 import { servesBoth } from '../../base/config/serves.ts';
+import { refusesMove } from '../../events/verdict.ts';
 import { canRebuildStandby } from '../../flows/follow-ups.ts';
 import type { MoveFacts } from '../../plan/assessment/next-move.ts';
 import type { Obstacle } from '../../plan/assessment/obstacles.ts';
@@ -37,6 +38,7 @@ export function toOverviewFacts(overview: ApplicationOverview, isDrillDue: MoveF
       'standby-no-better':
         isFoundInOutage('standby-no-better') || (home !== 'lost' && (mayBothFail || rotation === 'out')),
       'home-no-better': overview.homeDatabaseFailure !== undefined || isFoundInOutage('home-no-better'),
+      'planned-refusal': refusesMove(overview.verdict, 'failback'),
     },
   };
 }

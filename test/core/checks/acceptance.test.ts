@@ -6,7 +6,7 @@ import { type CheckOutcome, fail, skip, warn } from '../../../core/checks/check.
 import { runChecks } from '../../../core/checks/run.ts';
 import { formatLockoutId, markDeployment } from '../../../core/checks/withheld-deployments.ts';
 import { EMPTY_READINESS, listStandbyFindings, type Readiness } from '../../../core/events/readiness.ts';
-import { CROSSED_PREFIX } from '../../../core/jobs/crossed-queues.ts';
+import { CROSSED_PREFIX } from '../../../core/plan/standby-jobs.ts';
 import { findReadinessChanges, markChangesNotified } from '../../../core/readiness/changes.ts';
 import { acceptedFindingsCheck } from '../../../core/readiness/checks/accepted-findings.ts';
 import { formatReadiness } from '../../../core/readiness/readiness-message.ts';

@@ -4,7 +4,7 @@ import { MAX_QUEUES } from '../../../core/base/config/workers.ts';
 import { type CheckContext, listNotChecked } from '../../../core/checks/check.ts';
 import { listUnlistedQueues } from '../../../core/checks/finding-ids.ts';
 import { EMPTY_READINESS, type Readiness } from '../../../core/events/readiness.ts';
-import { formatCrossedId } from '../../../core/jobs/crossed-queues.ts';
+import { formatCrossedId } from '../../../core/plan/standby-jobs.ts';
 import { findReadinessChanges, markChangesNotified } from '../../../core/readiness/changes.ts';
 import { applyCheckResults } from '../../../core/readiness/ready.ts';
 import { parseConfigOrThrow } from '../../sim/small-file.ts';

@@ -130,6 +130,30 @@ test('each line has its evidence', () => {
   expect(formatTargets(assessTargets(APP, known([forced(MISS)]), NOW))[0]).toContain(`the report of ${forced().id}`);
 });
 
+const TIGHT = { ...APP, targets: { rto_minutes: 10, rpo_s: 20 } };
+const UNBOUNDED = forced({ ...lasting(60, null), rpo_s: null });
+
+test.each<[string, ApplicationConfig, readonly Operation[], RegExp, RegExp]>([
+  ['nothing', APP, [], /^A live drill/, /^No drill can prove it\. A forced move/],
+  ['a live drill below a wide estimate', TIGHT, [planned()], /raise the target to 12 min\. A forced/, /A forced move/],
+  ['a forced move without bounds', APP, [UNBOUNDED], /^A live drill/, /^A later rescue/],
+  ['the same, with a wide estimate', TIGHT, [UNBOUNDED], /^A later rescue/, /^A later rescue/],
+  ['a drill in the mode drill', { ...APP, mode: 'drill' }, [drill()], /mode: move/, /mode: move/],
+])('after %s, "not proven" says what would prove it', (_, app, operations, ...proofs) => {
+  const targets = assessTargets(app, known(operations), NOW) ?? [];
+  expect(targets.map(({ proof }) => proof)).toEqual(proofs.map((proof) => expect.stringMatching(proof)));
+  for (const [index, line] of formatTargets(targets).entries()) {
+    expect(line).toContain(targets[index]?.proof);
+    expect(line.match(/forced move/g)?.length ?? 0, 'it cites a forced move, or asks for one').toBeLessThan(2);
+  }
+});
+
+test('the advised move gives "met"', () => {
+  expect(answer([planned(), UNBOUNDED])?.[0]).toBe('met');
+  expect(answer([planned()], { ...APP, targets: { rto_minutes: 12, rpo_s: 20 } })?.[0]).toBe('met');
+  expect(answer([forced(), UNBOUNDED], TIGHT)).toEqual(['met', 'met']);
+});
+
 test('an unread ledger proves nothing, and without targets there is no answer', () => {
   expect(formatTargets(assessTargets(APP, unknown('no answer'), NOW))).toEqual([
     'RTO of 20 min not proven: the ledger was not read: no answer.',

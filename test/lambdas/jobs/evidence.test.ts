@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { formatCrossedId } from '../../../core/jobs/crossed-queues.ts';
+import { formatCrossedId } from '../../../core/plan/standby-jobs.ts';
 import { withCurrentJobEvidence } from '../../../lambdas/jobs/evidence.ts';
 import { getShop } from '../../core/fixture.ts';
 import { answerInTurn, clientError, fakeAws, timeoutError } from '../aws.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { EMPTY_READINESS } from '../../../core/events/readiness.ts';
-import { formatCrossedId } from '../../../core/jobs/crossed-queues.ts';
+import { formatCrossedId } from '../../../core/plan/standby-jobs.ts';
 import { forwardMessages } from '../../../lambdas/jobs/forward-messages.ts';
 import type { Queue } from '../../../simulator/aws/services/sqs/queue.ts';
 import { seeded } from '../../../simulator/random.ts';

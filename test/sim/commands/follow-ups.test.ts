@@ -73,7 +73,7 @@ test('the to-do items of a promote and its failback stay in the status until dis
   expect(read['details']).toMatch(/aws ecs update-service.*infrastructure code.*muster-rescue-\*.*In AWS’s console/s);
   expect(read['status']).toMatch(/restore a temporary database copy.*dismiss shop backup/);
   expect(read['failback']).not.toContain('When you have time');
-  expect(read['report']).toContain('*Targets:*');
+  expect(read['report']).toContain('*Checks:* Served and verified from outside: met');
   expect(read['steps']).toContain('rds:SwitchoverGlobalCluster');
   expect(read['back']).toContain('us-east-1 is back and in sync');
   expect(world.person(ANA).messages().filter(offers('modal:open-failback'))).toHaveLength(1);

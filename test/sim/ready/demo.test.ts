@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../../cli/artifacts.ts';
-import { findLastReminderTime_ms, withQuietBlog } from '../../../sandbox/browser/first-visit.ts';
+import { findLastReminderTime_ms, withQuietBlog, withShopTargets } from '../../../sandbox/browser/first-visit.ts';
 import { Play } from '../../../sandbox/browser/play.ts';
 import { ANA } from '../../../sandbox/rehearsal/actions.ts';
 import type { VirtualClock } from '../../../simulator/clock.ts';
 
 test('the browser demo begins with a drill reminder for shop, and its first status warns of nothing', async () => {
-  const config = withQuietBlog(await loadConfigOrExample());
+  const config = withShopTargets(withQuietBlog(await loadConfigOrExample()));
   const artifacts = await loadArtifacts(config, 'direct');
   const { world } = await Play.open({ config, artifacts, scenario: undefined, seed: '1' });
   const ana = world.person(ANA);
@@ -20,6 +20,11 @@ test('the browser demo begins with a drill reminder for shop, and its first stat
   const status = readChannel().at(-1);
   expect(status).toMatch(/ready/);
   expect(status).not.toMatch(/not (known to be )?ready|attention|:warning:|:grey_question:/i);
+
+  const typedShop = ana.type('/dr status shop');
+  await clock.run({ until: () => false, limit_ms: clock.now_ms() + 30_000 });
+  await typedShop;
+  expect(readChannel().at(-1)).toMatch(/RTO of 15 min not proven: .* A live drill within the target would prove it/);
 });
 
 test('the reminder of the browser demo obeys the team’s quiet hours and the weekend', async () => {

@@ -1,6 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { mayMove } from '../../../core/base/mode.ts';
+import type { StatusData } from '../../../core/status/data.ts';
+import { connectSender } from '../../../sandbox/explorer/work/senders.ts';
+import { TerminalUser } from '../../../sandbox/world/terminal.ts';
+import { formatShape, type ShapeWord } from '../stories/shape.ts';
 import { breakPages, breakStart, failStandby, removeQuota } from './faults.ts';
 import { useLaptop } from './laptop.ts';
 import { addProxy, MANUAL, toManual } from './manual-team.ts';
@@ -186,6 +190,75 @@ test.each(STATES)('all views judge %s', async (_, setup, steps) => {
 test.each(EXAMPLES)('with watch: false, %s is ready in Slack after at most one drill', async (_, setup, steps) => {
   const team = await deployTeam({ ...setup, keys: { watch: false } });
   for (const step of steps) await (typeof step === 'function' ? step(team) : expectSlack(team, step));
+});
+
+const PAIR = { home: 'shop-jobs-a', standby: 'shop-jobs-b' };
+const shape = (...words: readonly ShapeWord[]): Setup => ({ file: 'muster', edit: () => formatShape(words) });
+const QUEUED: Setup = { ...shape('no-db', 'table', 'lambda', 'mapping', 'queue'), changes: { queues: [PAIR] } };
+const leaveJob = ({ app }: Team) =>
+  app.services.sqs.seedQueue(app.config.standby, PAIR.standby).send({ MessageBody: 'the job of a test write' });
+
+const REFUSALS: readonly (readonly [string, Setup, (team: Team) => unknown, string, RegExp])[] = [
+  ['jobs in the standby', QUEUED, leaveJob, 'unsafe-move', /jobs wait in the queue shop-jobs-b/],
+  [
+    'a sender of both queues',
+    QUEUED,
+    ({ app, world }) => connectSender('one-topic', world, app, PAIR),
+    'unsafe-move',
+    /queues get each job of shop-jobs-a/,
+  ],
+  [
+    'a consumer of a global table’s stream',
+    { ...shape('no-db', 'table', 'lambda', 'mapping'), changes: { mappingSource: 'global-table' } },
+    () => undefined,
+    'stream-repeats',
+    /global table’s stream again/,
+  ],
+  [
+    'a table without services',
+    shape('no-db', 'table', 'no-compute'),
+    () => undefined,
+    'nothing-to-stop',
+    /names nothing that Muster could stop/,
+  ],
+];
+
+test.each(REFUSALS)('no view offers a planned move that is refused for %s', async (_, setup, arrange, code, cause) => {
+  const team = await deployTeam(setup);
+  await arrange(team);
+  await check(team);
+  expect(await typeCommand(team, 'promote shop')).toMatch(new RegExp(`Nothing was started: .*${cause.source}`));
+
+  const terminal = new TerminalUser(team.world, 'arn:aws:iam::111122223333:user/ana');
+  const type = async (words: string, json = false) =>
+    (await team.play(() => terminal.type(words, { json, width: 80 }))).out;
+  const typedList = await type('status');
+  const texts = { ...(await readViews(team)), details: await typeCommand(team, 'status shop details'), typedList };
+  for (const [view, text] of Object.entries(texts)) {
+    expect.soft(text.replace(/\s+/g, ' '), view).toMatch(cause);
+    expect.soft(text, view).toMatch(/would refuse a planned promote|NOT ready/);
+    expect.soft(text, view).not.toMatch(/If you promote now|Open promote|ready to promote to [\w-]+\./);
+  }
+  expect(texts.status).toContain('Muster would refuse a planned promote');
+  expect(typedList.split('\n').filter((line) => line.length > 80)).toEqual([]);
+  const { applications }: StatusData = JSON.parse(await type('status shop', true));
+  expect(applications[0]).toMatchObject({ promote: { ready: false, code }, verdict: { plannedRefusal: { code } } });
+});
+
+test('jobs in the standby: the advice names the test write, and a drill promises only a rescue', async () => {
+  const team = await deployTeam(QUEUED);
+  await check(team);
+  expect(await typeCommand(team, 'status shop')).toMatch(/is ready to promote to [\w-]+\.\n.*If you promote now/);
+
+  leaveJob(team);
+  await check(team);
+  for (const command of ['readiness', 'promote'])
+    expect(await typeCommand(team, `${command} shop`)).toMatch(/Muster may be the sender: its test write/);
+  expect(await typeCommand(team, 'readiness')).toContain('*No planned move:* shop.');
+
+  await drill(team);
+  const messages = team.world.slack.workspace.messages.in(team.config.slack.channel);
+  expect(JSON.stringify(messages)).toMatch(/shop could move to [\w-]+ in an outage/);
 });
 
 test('a group’s plan names the member that is not ready', async () => {

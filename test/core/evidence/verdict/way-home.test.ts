@@ -51,6 +51,18 @@ test.each([
   expect(judge(record(missed)).answer).toBe('not-ready');
 });
 
+test('only a database that can rejoin by itself is said to', () => {
+  const watched = record(away({ hasNoFollower: true }));
+  const move = endedPromote().operation();
+  const findFix = (database: object) => {
+    const plan = { ...move.plan, database: { ...move.plan.database, ...database } };
+    return joinVerdict(evaluateWayHome(app, [{ ...move, plan }], watched.placement, watched)).reasons[0]?.fix;
+  };
+  expect(findFix({ method: 'failover' })).toMatch(/^unless it rejoins by itself/);
+  for (const database of [{ method: 'detach' }, { kind: 'rds-replica', method: 'detach' }])
+    expect(findFix(database)).toBe('let /dr reprotect rebuild it as a replica');
+});
+
 test('if users cannot be located, the verdict names only the writer’s region', () => {
   const located = away({ hasNoFollower: true });
   const unlocated = { ...located, unlocatedUsers: { home: HOME } };

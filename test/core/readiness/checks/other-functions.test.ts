@@ -5,7 +5,7 @@ import { ADVISORY_CHECK_IDS } from '../../../../core/base/readiness-ids.ts';
 import { type CheckContext, type ReadAws, ReadError } from '../../../../core/checks/check.ts';
 import { runCheck } from '../../../../core/checks/run.ts';
 import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../../core/events/readiness.ts';
-import { isListedSince } from '../../../../core/plan/unlisted-work.ts';
+import { findUnsafeFinding } from '../../../../core/evidence/verdict/planned-refusal.ts';
 import { otherFunctionsCheck } from '../../../../core/readiness/checks/other-functions.ts';
 import { applyCheckResults } from '../../../../core/readiness/ready.ts';
 import { buildShape, type ShapeWord } from '../../../sim/stories/shape.ts';
@@ -119,7 +119,8 @@ test.each<[Data, ShapeWord]>([
   expect(pair).toEqual({ home: 'mail', standby: 'mail' });
 
   const pasted = buildApp(data, [compute], { workers: [worker], queues: [pair] });
-  expect(state.findings.map((one) => [isListedSince(one, app), isListedSince(one, pasted)])).toEqual([[false, true]]);
+  expect(state.findings).toHaveLength(1);
+  expect([app, pasted].map((one) => findUnsafeFinding(state.findings, one))).toEqual([state.findings[0], undefined]);
   expect(listFindings(await run(pasted, withConsumer(data), {}, state))).toEqual([]);
 });
 

@@ -75,6 +75,15 @@ test('requests of single applications are a row each, and a group’s request is
   expect(format(request('store'), healthy)).toMatch(/Down: app0.*Waits for people: app1.*of group store/s);
 });
 
+test('beside an outage, an application that is NOT ready keeps its reason', () => {
+  const inTerminal = listBoardParts(toBoard(DOWN, NOT_READY)).map((part) =>
+    formatAnswerPart(part, { isColored: false }),
+  );
+  expect(format(DOWN, NOT_READY)).toMatch(/NOT ready:\* app1\nWhy: x\./);
+  expect(format(DOWN, NOT_READY, { ...NOT_READY, note: 'Why: y.' })).toMatch(/app1, app2\napp1: Why: x\./);
+  expect(inTerminal.join('\n')).toContain('  app1 (NOT ready):\n    Why: x.');
+});
+
 test('a shared row shows its earliest time', () => {
   const failing = [600, 0, 300].map((at_s) => ({ ...DOWN, failingSince: timeAt(at_s) }));
   expect(format(...failing)).toContain(`^${Math.floor(Date.parse(NOW) / 1000)}^`);
