@@ -1,3 +1,4 @@
+import { getMoveRules } from '../data/kinds.ts';
 import { isApprovedByMuster } from './armed.ts';
 import type { StepState } from './folds/steps.ts';
 import { hasReachedGoal } from './goal-state.ts';
@@ -98,3 +99,7 @@ export function getStall_s(
   if (writerReadyAt === undefined || !areUsersWaiting) return undefined;
   return Math.min(secondsSince(writerReadyAt, now_ms), secondsSince(state?.advancedAt ?? state?.startedAt, now_ms));
 }
+
+/** Returns whether RDS last showed Aurora's switchover under way, which AWS can give up, but no call is known to replace. */
+export const isSwitchoverRunning = ({ database, plan }: Pick<Operation, 'database' | 'plan'>): boolean =>
+  getMoveRules(plan).mayBeCancelled && database?.movement === 'moving';

@@ -3,7 +3,7 @@ import { needsWritesStopped } from '../../data/kinds.ts';
 import { getLargestLoss_s, hasUnconfirmedStore } from '../../data/stores.ts';
 import { doesTestStillFail } from '../../operation/after-abort.ts';
 import { findApprovedRound, type Operation } from '../../operation/operation.ts';
-import { doesDeclineStopTries } from '../../operation/stall.ts';
+import { doesDeclineStopTries, isSwitchoverRunning } from '../../operation/stall.ts';
 import { doesDeclineReplan, findStopBehindOffer } from '../../operation/stopped-call.ts';
 import { describeRecovery, isRecoveryNews } from '../../plan/assessment/recovery.ts';
 import type { Plan, PlanWithFacts } from '../../plan/plan.ts';
@@ -91,6 +91,8 @@ function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefi
   )
     return '';
   const declineNote = getDeclineEffect(operation) === 'waits' ? `. *Decline* ${formatDeclineEffect(operation)}` : '';
+  if (isSwitchoverRunning({ ...operation, plan: previousPlan }))
+    return `. *Approve* tries a failover, which AWS will probably refuse until it gives up the switchover${declineNote}`;
   return `. *Approve* ${needsWritesStopped(previousPlan) ? 'promotes the replica by force' : effectByMethod[method]} instead${declineNote}`;
 }
 

@@ -48,12 +48,13 @@ export const slowDatabase: Scenario = {
 
 export const switchoverStuck: Scenario = {
   name: 'switchover-stuck',
-  says: 'a planned switchover never ends; people approve the fallback, and Aurora accepts it once it has given up',
+  says: 'home fails and its switchover never ends; people approve a failover, which Aurora accepts once it has given up',
   application: 'shop',
+  disaster: (world) => world.applications.find(({ name }) => name === 'shop')?.fail(HOME, { status: 503 }),
   people: async (world, script) => {
     world.environment.fix('rds.switchover', Number.POSITIVE_INFINITY);
     const [ana, bo] = [world.person(ANA), world.person(BO)];
-    await askForPromote(script, ana, { reason: 'power maintenance in us-east-1 tomorrow' });
+    await askForPromote(script, ana, { reason: 'us-east-1 answers 503' });
     await approve(script, bo);
     // The fallback is a new plan, and it has no approvals yet.
     await approveWhileAsked(world, script);

@@ -130,18 +130,20 @@ export const failedAfterNoReturnIsFenced: Scenario = {
   },
 };
 
-/** Home is healthy, and serves until people have approved the fallback. Then nothing more is written there. */
+/** Home's database is healthy, and serves some users until people have approved the fallback. Then nothing more is written there. */
 export const switchoverStuckHomeHealthy: Scenario = {
   name: 'switchover-stuck-home-healthy',
-  says: 'a planned switchover is stuck and its fallback is approved: a healthy home is fenced before the failover is called',
+  says: 'half of the requests fail, the switchover is stuck and its fallback is approved: home is fenced before the failover',
   application: 'shop',
+  disaster: (world) =>
+    world.applications.find(({ name }) => name === 'shop')?.fail(HOME, { status: 503, share: 0.5, inTurn: true }),
   config: withListener,
   changes: { drains: true },
   people: async (world, script) => {
     world.environment.fix('ecs.task-stop', 3_000);
     world.environment.fix('rds.switchover', Number.POSITIVE_INFINITY);
     const [ana, bo] = [world.person(ANA), world.person(BO)];
-    await askForPromote(script, ana, { reason: 'power maintenance in us-east-1 tomorrow' });
+    await askForPromote(script, ana, { reason: 'half of the requests fail' });
     await approve(script, bo);
     await approveWhileAsked(world, script);
   },

@@ -25,11 +25,12 @@ async function promoteUntilQuestion(story: Story, method?: string): Promise<void
   expect(getStatedLoss_s(story)).toBeLessThan(300);
 }
 
-/** Home takes writes until the switchover's phase `verify` has ended. */
+/** Muster offers a failover only in an outage. Home takes some writes until the switchover's phase `verify` has ended. */
 async function stickSwitchover(story: Story, phase: 'rds.switchover' | 'rds.switchover-verify'): Promise<void> {
   await story.begin('switchover-hangs', {
     hinders: ['database'],
-    begin: ({ world }) => {
+    begin: ({ app, world }) => {
+      app.fail(app.config.home, { status: 503, share: 0.5, inTurn: true });
       world.environment.fix(phase, 3_600_000);
       return () => undefined;
     },

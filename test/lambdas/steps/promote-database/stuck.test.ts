@@ -140,12 +140,9 @@ describe('the advice to cancel a stuck move', () => {
   };
   const moving = observed('moving', 110);
 
-  test.each([
-    ['ask', true],
-    ['pause', false],
-  ] as const)('is in the first sentence for a switchover, and is called unconfirmed: %s', (decision, hasFallback) => {
+  test.each([true, false])('is in the first sentence, and is called unconfirmed (fallback: %s)', (hasFallback) => {
     expect(escalate('switchover', [moving], hasFallback)).toMatchObject({
-      do: decision,
+      do: 'pause',
       why: expect.stringMatching(/^[^.;:]*may be able to cancel it in RDS.*unconfirmed.*"Cancel a switchover"$/),
     });
   });
