@@ -97,17 +97,22 @@ interface LossLinks {
  * It counts every write, at any time and by either region's tasks, also after a move that left two writers. If both
  * regions' tasks write to one database at once, that time counts once.
  */
-export function lost_ms(
+export const lost_ms = (links: LossLinks, globalCluster: string): number =>
+  total_ms(listLostSpans(links, globalCluster));
+
+/** Returns the times that `lost_ms` counts, each with the region whose database took the writes. */
+export function listLostSpans(
   { application, entrances = [{ application }], services }: LossLinks,
   globalCluster: string,
-): number {
+): readonly (Span & { readonly writer: string })[] {
   const survivor = services.rds.writerChanges(globalCluster).at(-1)?.toArn;
-  if (survivor === undefined) return 0;
+  if (survivor === undefined) return [];
   const held = services.rds.heldBy(survivor);
-  return application.regions.reduce((sum_ms, { region }) => {
+  return application.regions.flatMap(({ region }) => {
     const kept: Span[] = held.filter(({ clusterArn }) => clusterArn.split(':')[3] === region);
-    return sum_ms + total_ms(without(union(entrances.flatMap((one) => one.application.servedBy(region))), kept));
-  }, 0);
+    const served = union(entrances.flatMap((one) => one.application.servedBy(region)));
+    return without(served, kept).map((span) => ({ ...span, writer: region }));
+  });
 }
 
 /** In a planned move users are served until the writer moves: what counts is the first write served by the standby. */
