@@ -69,14 +69,18 @@ export function mayWriterStatusBeStale({ regions, users, writer }: Placement): b
   );
 }
 
-/** Returns false if a test write could keep the old writer busy during a move, or add a row to a stale database. Pure. */
-export function isTestWriteSafe(placement: Placement, newestFirst: readonly Operation[], home: string): boolean {
-  const isMoving = newestFirst.some(
+export const isMoveUnderWay = (operations: readonly Operation[]): boolean =>
+  operations.some(
     ({ ended, plan, steps }) => ended === undefined && isMove(plan) && steps.get('preflight')?.status === 'done',
   );
+
+/** Returns false if a test write could keep the old writer busy during a move, or add a row to a stale database. Pure. */
+export function isTestWriteSafe(placement: Placement, newestFirst: readonly Operation[], home: string): boolean {
   const intended = findIntendedRegion(newestFirst) ?? home;
   // The last failback may name a former home.
-  return !isMoving && !mayReachSecondWriter(placement, intended in placement.regions ? intended : home);
+  return (
+    !isMoveUnderWay(newestFirst) && !mayReachSecondWriter(placement, intended in placement.regions ? intended : home)
+  );
 }
 
 export const mayHaveTwoWriters = ({ writer }: Placement): boolean =>

@@ -4,6 +4,7 @@ import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import {
   countConclusiveWriteFailures,
   hasWriteUrlWarning,
+  isMoveUnderWay,
   isTestWriteDue,
   isTestWriteSafe,
   mayLostWriterServe,
@@ -14,6 +15,7 @@ import type { Operation } from '../../core/operation/operation.ts';
 import { CONCLUSIVE_WAIT_MS } from '../../core/plan/health/checks.ts';
 import type { Placement, TestWrite } from '../../core/plan/placement/placement.ts';
 import { toPlacement } from '../../core/plan/placement/to-placement.ts';
+import { WRITE_WITHHELD_CODE } from '../../core/plan/placement/user-access.ts';
 import { sendWriteRequest } from '../aws/write-request.ts';
 import { formatNoAnswer, tryCall } from '../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
@@ -62,7 +64,8 @@ async function addWriteIfAccepted(
   source: OperationSource,
 ): Promise<Placement> {
   const tested = await addWriteIfSafe(placement, app, source, QUICK_WAIT_MS);
-  return tested.write?.known && tested.write.value.isAccepted ? tested : placement;
+  const { write } = tested;
+  return (write?.known ? write.value.isAccepted : write?.code === WRITE_WITHHELD_CODE) ? tested : placement;
 }
 
 async function addWriteIfSafe(
@@ -74,6 +77,9 @@ async function addWriteIfSafe(
   const pendingHistory =
     'operations' in source ? Promise.resolve(source) : loadOperationsBackTo(source.ledger, source.name);
   const history = await withWaitBudget(startWaitBudget(timeout_ms), tryCall(pendingHistory), undefined);
+  const isStatusDoubtful = mayUnrepairedWriterServe(placement) || mayWriterStatusBeStale(placement);
+  if (isStatusDoubtful && history?.ok === true && isMoveUnderWay(history.value.operations))
+    return { ...placement, write: unknown('no test write is sent during a move', WRITE_WITHHELD_CODE) };
   if (history?.ok !== true || !isTestWriteSafe(placement, history.value.operations, app.home)) return placement;
   const write = await tryWrites(app, timeout_ms, countConclusiveWriteFailures(placement));
   const isInconclusive =

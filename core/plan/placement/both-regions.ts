@@ -22,9 +22,14 @@ export function withUsersInBothRegions(placement: Placement, app: ApplicationCon
   const doesLoadBalancerAnswer = Object.values(regions).some(
     ({ frontDoor }) => frontDoor.known && frontDoor.value.result === 'ok',
   );
+  // While the switch cannot be read, a failing region explains a failing name, and the other one may serve its users.
+  const mayOneRegionFail =
+    placement.trafficSwitchFailure !== undefined &&
+    Object.values(regions).some(({ frontDoor }) => frontDoor.known && frontDoor.value.result !== 'ok');
   // Leave the placement unchanged if only the public name responds, as behind a CDN whose origins block Muster. Also
   // leave it if the name fails and resolves to neither region.
-  if (doesNameAnswer ? !doesLoadBalancerAnswer : dns.known && dns.value.length === 0) return placement;
+  if (doesNameAnswer ? !doesLoadBalancerAnswer : dns.known && dns.value.length === 0 && !mayOneRegionFail)
+    return placement;
   const resolvedTo = dns.known ? dns.value : [];
   const userRegions = isStandbyOut && !resolvedTo.includes(app.standby) ? [app.home] : [app.home, app.standby];
   return { ...placement, dns: { ...known(userRegions), at: dns.at }, resolvedTo };

@@ -1,4 +1,5 @@
 import { known, type Observed, type UnknownValue, unknown } from '../../base/observed.ts';
+import { canWriteOverrule } from '../../data/database-state.ts';
 import {
   areChecksMixed,
   type Checks,
@@ -60,7 +61,26 @@ function mayWriteToStaleDatabase(placement: Placement, region: string): boolean 
   return writeAccess.known && writeAccess.value;
 }
 
+/** The reason code of a test write that was due, but would have disturbed a move. */
+export const WRITE_WITHHELD_CODE = 'write-withheld';
+
+/**
+ * Returns whether only a status such as `rebooting` says that the region's users cannot write, and no test write can check
+ * that. None is sent during a move, or to an old writer.
+ */
+function isOutageUntested(placement: Placement, region: string): boolean {
+  const { regions, write, writer } = placement;
+  if (writer?.known !== true || write?.known === true) return false;
+  const isOldWriter = region === (writer.value.oldRegion ?? writer.value.detach?.from);
+  if (!isOldWriter && write?.code !== WRITE_WITHHELD_CODE) return false;
+
+  const cluster = regions[isOldWriter ? region : (writer.value.region ?? '')]?.cluster;
+  const serving = isServing(placement, region);
+  return cluster?.known === true && canWriteOverrule(cluster.value.status) && serving.known && serving.value;
+}
+
 function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<boolean> {
+  if (isOutageUntested(placement, region)) return unknown('the database may take writes despite its status');
   if (mayWriteToStaleDatabase(placement, region))
     return unknown(`writes in ${region} reach a database that is tagged as stale`);
   if (mayWriteDuringDetach(placement, region)) return unknown('the old writer may take writes during a detach');

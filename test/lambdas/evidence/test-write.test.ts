@@ -9,7 +9,14 @@ import { sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import { createTimeoutError } from '../../../lambdas/base/errors.ts';
 import { addTestWrite, addTestWriteEvenIfLost } from '../../../lambdas/evidence/test-write.ts';
 import { getShop } from '../../core/fixture.ts';
-import { buildCountedPlacement, buildPlacement, HOME, type PlacementScene, STANDBY } from '../../core/placements.ts';
+import {
+  buildCountedPlacement,
+  buildPlacement,
+  HOME,
+  type PlacementScene,
+  STANDBY,
+  withRegion,
+} from '../../core/placements.ts';
 
 vi.mock('../../../lambdas/aws/web.ts', () => ({
   resolveFirstAddress: async () => '127.0.0.1',
@@ -80,9 +87,26 @@ test.each<[string, Placement, number, string]>([
   expect(send).toHaveBeenCalledTimes(count);
 });
 
+const MOVE = { plan: { from: HOME, to: STANDBY }, steps: new Map([['preflight', { status: 'done' }]]) };
+
+test.each([
+  ['incompatible-network', 'unknown'],
+  ['rebooting', 'unknown'],
+  ['stopped', 'none'],
+])('without a test write, a writer that is %s behind a healthy application means `%s`', async (status, canWrite) => {
+  const withStatus = (placement: Placement): Placement =>
+    withRegion(placement, HOME, { cluster: { ...known({ status, isDown: true }), at: placement.at } });
+  const moving = await addTestWrite(withStatus(buildPlacement()), getShop(), {
+    operations: [MOVE as unknown as Operation],
+  });
+  const detached = withStatus(buildPlacement({ writer: STANDBY, hasNoFollower: true, oldRegion: HOME }));
+
+  expect([moving, detached].map((placement) => summarizeUsers(placement).canWrite)).toEqual([canWrite, canWrite]);
+  expect(send).not.toHaveBeenCalled();
+});
+
 test('no test write is sent once a move has begun', async () => {
-  const move = { plan: { from: HOME, to: STANDBY }, steps: new Map([['preflight', { status: 'done' }]]) };
-  await addTestWrite(silentRds, getShop(), { operations: [move as unknown as Operation] });
+  await addTestWrite(silentRds, getShop(), { operations: [MOVE as unknown as Operation] });
   expect(send).not.toHaveBeenCalled();
 });
 

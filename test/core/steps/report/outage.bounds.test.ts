@@ -33,6 +33,21 @@ function measure(streams: OperationStreams, scenes: readonly PlacementScene[] = 
 const approvePlannedMove = (): OperationStreams =>
   new OperationStreams().draft({ verdict: 'healthy' }).request().ask().approve();
 
+test('if Route 53 moves users first, the lower bound ends before the last lookups of the old region', () => {
+  const getLeast_s = (isSwitchedFirst: boolean): number | undefined => {
+    const [down, arrived] = [
+      { home: 'failing', writer: 'none' },
+      { dns: [STANDBY], home: 'failing', writer: 'none' },
+    ] as const;
+    const streams = observe(observe(approvePlannedMove().pass(10), down).pass(120), down).pass(5);
+    if (isSwitchedFirst) streams.start('switch-traffic');
+    observe(streams.pass(10), arrived).pass(10);
+    if (!isSwitchedFirst) streams.start('switch-traffic');
+    return measure(streams.pass(10)).least_s;
+  };
+  expect([getLeast_s(true), getLeast_s(false)]).toEqual([120, 90]);
+});
+
 describe('the upper bound of the downtime', () => {
   test.each([
     ['at the call if users were served just before it', true, 40, 90],
