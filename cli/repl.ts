@@ -1,5 +1,5 @@
 import { printText } from '../client/layout.ts';
-import { promptForModal } from '../client/modal.ts';
+import { type ModalValues, promptForModal } from '../client/modal.ts';
 import type { Terminal } from '../client/terminal.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import type { ModalView } from '../core/wording/block-kit.ts';
@@ -93,8 +93,13 @@ async function answerModal(person: Person, view: View, terminal: Terminal): Prom
     return planModal === undefined ? person.dismiss() : answerModal(person, planModal, terminal);
   }
   if (view.content['submit'] === undefined) return person.dismiss();
+
+  const showChosenPlan = async (chosen: ModalValues): Promise<void> => {
+    for (const [field, value] of Object.entries(chosen)) await person.fill(field, value);
+    show(person.read(await person.waitForModal(({ hash }) => hash !== view.hash, { timeout_s: 20 }).catch(() => view)));
+  };
   // The cast is safe, because Muster itself built this view.
-  const values = await promptForModal(view.content as unknown as ModalView, { ...terminal, show });
+  const values = await promptForModal(view.content as unknown as ModalView, { ...terminal, show }, {}, showChosenPlan);
   if (values === undefined) return person.dismiss();
   for (const [field, value] of Object.entries(values)) if (value !== '') await person.fill(field, markTyped(value));
   const response = await person.submit();

@@ -1,4 +1,4 @@
-import { GROUP_MODAL, isStepChoice, REASON_MODAL } from '../core/slack/inbound.ts';
+import { CHOOSE_METHOD, GROUP_MODAL, isStepChoice, REASON_MODAL } from '../core/slack/inbound.ts';
 import { rewordPlanLine } from '../core/terminal/wording.ts';
 import type { Block, ModalView } from '../core/wording/block-kit.ts';
 import { toTerminalText } from './markup.ts';
@@ -73,12 +73,13 @@ function listBlockTexts(block: Block): readonly string[] {
 /**
  * Asks a person for the fields of a dialog, as Slack does. Fields in `knownValues`, or that the dialog has filled in,
  * are not asked again. If the person has typed no text, they still have to confirm. Returns undefined if the person
- * leaves without an answer.
+ * leaves without an answer. `onMethodChosen` runs before the next field is asked.
  */
 export async function promptForModal(
   view: ModalView,
   prompter: Prompter,
   knownValues: ModalValues = {},
+  onMethodChosen?: (values: ModalValues) => Promise<void>,
 ): Promise<ModalValues | undefined> {
   const values: Record<string, string> = { ...knownValues };
   let hasTypedText = false;
@@ -89,6 +90,12 @@ export async function promptForModal(
     const answer = prefilledValue ?? (await promptForField(block, element, prompter));
     if (answer === undefined) return undefined;
     values[block.block_id] = answer;
+    if (
+      element.type === 'radio_buttons' &&
+      element.action_id === CHOOSE_METHOD &&
+      answer !== element.initial_option?.value
+    )
+      await onMethodChosen?.(values);
     hasTypedText ||= prefilledValue === undefined && answer !== '' && element.type === 'plain_text_input';
   }
   if (hasTypedText) return values;

@@ -78,6 +78,9 @@ export function createHands(world: World): (account: string, act: PersonAct) => 
       case 'home':
         await person.openHome();
         return;
+      case 'fill':
+        for (const [field, value] of Object.entries(act.fields)) await person.fill(field, value);
+        return;
       case 'submit':
         for (const [field, value] of Object.entries(act.fields)) await person.fill(field, markTyped(value));
         await person.submit();

@@ -1,7 +1,7 @@
 import type { Clock } from '../clock.ts';
 import type { Random } from '../random.ts';
 import type { Outcome, SlackClient } from './client.ts';
-import { clientErrors, entered, fieldsOf } from './inputs.ts';
+import { clientErrors, entered, fieldsOf, shownValue, stateOf } from './inputs.ts';
 import { objectsOf } from './json.ts';
 import type { Change, Message, View } from './model.ts';
 import { renderMessage, renderView, withNames } from './render.ts';
@@ -118,7 +118,9 @@ export class Person {
       throw new Error(`${this.name} could not choose '${value}' for '${field}' in:\n${this.read(view)}`);
     const draft = { ...view.draft, [found.blockId]: { ...view.draft[found.blockId], [found.actionId]: state } };
     const filled = views.draft(view, draft);
-    if (dispatches(found)) {
+    // Slack sends nothing for a click on the option that is chosen already.
+    const before = stateOf([found.block], view.draft)[found.blockId]?.[found.actionId];
+    if (dispatches(found) && shownValue(before) !== shownValue(state)) {
       const acted = { user: this.user, blockId: found.blockId, element: found.element, chosen: state };
       await this.#options.client.act(acted, filled);
     }

@@ -5,7 +5,7 @@ import type { Operation } from '../../../core/operation/operation.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import { renderDetailsModal } from '../../../core/report/details/details-modal.ts';
 import { DETAILS_ACTION, REPORT_ACTION } from '../../../core/slack/messages/end-summary.ts';
-import { ALL_STEPS_ACTION, renderAllStepsModal } from '../../../core/slack/messages/modals.ts';
+import { ALL_STEPS_ACTION, renderAllStepsModal, withChosenPlan } from '../../../core/slack/messages/modals.ts';
 import { renderModalView, renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { type ModalView, packSections } from '../../../core/wording/block-kit.ts';
 import { formatMessageUrl } from '../../../core/wording/link.ts';
@@ -69,11 +69,12 @@ export const findDetailsModal: FindFeatureModal = (name) => {
   const show = SHOW_BY_ACTION.get(name);
   if (show === undefined) return undefined;
   return {
-    open: async (context, { user, ids }, now_ms) => {
+    open: async (context, { user, ids, dialog }, now_ms) => {
       const person = checkRole(context.config, 'listed', findIdentity(context.config, user));
       if (!person.ok) return renderRefusalModal(person.failure);
       const operation = ids && (await loadOperation(context.ledger, ids.operation));
-      return operation === undefined ? renderRefusalModal(refuse('button-unknown')) : show(context, operation, now_ms);
+      if (operation === undefined) return renderRefusalModal(refuse('button-unknown'));
+      return show(context, withChosenPlan(operation, dialog?.values ?? {}), now_ms);
     },
     submit: async () => replaceWithRefusal(refuse('button-unknown')),
   };

@@ -22,6 +22,7 @@ test.runIf(executable !== undefined)(
     const fields = dialog.getByRole('textbox');
     const force = dialog.getByRole('radio', { name: /by force/ });
     await force.check();
+    await dialog.getByText('Method: Failover').waitFor();
     for (const [width, values] of [
       [1280, ['us-west-2', 'a "planned" <move> & more']],
       [390, ['us-we', '']],
@@ -30,6 +31,7 @@ test.runIf(executable !== undefined)(
       for (const [nth, value] of values.entries()) await fields.nth(nth).fill(value);
       await dialog.getByRole('button', { name: 'Show all steps' }).click();
       await request.waitFor({ state: 'detached' });
+      await dialog.getByText('rds:FailoverGlobalCluster').waitFor();
       await dialog.locator('[data-close]').click();
       await request.waitFor();
 
