@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { parseConfig } from '../../../../core/config/parse.ts';
-import { getDnsPropagationTime_s } from '../../../../core/operation/dns-caches.ts';
-import { parseConfigOrThrow } from '../../../sim/small-file.ts';
+import { parseConfig } from '../../../core/config/parse.ts';
+import { getDnsPropagationTime_s } from '../../../core/operation/dns-caches.ts';
+import { parseConfigOrThrow } from '../../sim/small-file.ts';
 
 const EXAMPLE = readFileSync('examples/configs/cloudflare.yaml', 'utf8');
 
