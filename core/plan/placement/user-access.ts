@@ -68,7 +68,7 @@ export const WRITE_WITHHELD_CODE = 'write-withheld';
  * Returns whether only a status such as `rebooting` says that the region's users cannot write, and no test write can check
  * that. None is sent during a move, or to an old writer.
  */
-function isOutageUntested(placement: Placement, region: string): boolean {
+export function isOutageUntested(placement: Placement, region: string): boolean {
   const { regions, write, writer } = placement;
   if (writer?.known !== true || write?.known === true) return false;
   const isOldWriter = region === (writer.value.oldRegion ?? writer.value.detach?.from);
@@ -80,7 +80,8 @@ function isOutageUntested(placement: Placement, region: string): boolean {
 }
 
 function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<boolean> {
-  if (isOutageUntested(placement, region)) return unknown('the database may take writes despite its status');
+  if (isOutageUntested(placement, region))
+    return unknown('the database may take writes despite its status', WRITE_DOUBT_CODE);
   if (mayWriteToStaleDatabase(placement, region))
     return unknown(`writes in ${region} reach a database that is tagged as stale`);
   if (mayWriteDuringDetach(placement, region)) return unknown('the old writer may take writes during a detach');
@@ -194,7 +195,7 @@ function getAccessInRoutedRegions(placement: Placement, accesses: readonly Regio
   if (doesFrontFailUnexplained(placement, accesses)) return known({ canWrite: 'some', regions: [] });
 
   const unknownAccess = findUnknownAccess(accesses);
-  if (unknownAccess?.code === CLOSED_CODE) return unknownAccess;
+  if (unknownAccess?.code === CLOSED_CODE || unknownAccess?.code === WRITE_DOUBT_CODE) return unknownAccess;
   if (unknownAccess !== undefined) return unknown(unknownAccess.why);
 
   const regions = listWritableRegions(accesses);

@@ -14,7 +14,7 @@ import {
   type Placement,
   type TimedObservation,
 } from './placement.ts';
-import { getUserAccess, type UserAccess } from './user-access.ts';
+import { getUserAccess, isOutageUntested, type UserAccess } from './user-access.ts';
 
 /** A summary of a placement from the users' point of view. Operations record it, and all text about users is based on it. */
 export interface UsersObserved {
@@ -44,6 +44,8 @@ export interface UsersObserved {
   readonly writeWarning?: string;
   /** True if the test write is refused, so `canWrite` rests on the health check alone. It changes only words. */
   readonly isWriteRefused?: true;
+  /** True if RDS shows the users' database as down, and no test write can check that. It pages like an outage. */
+  readonly isOutageUntested?: true;
   /**
    * The smoke tests that fail at home while its other checks pass. Only a rescue sends them there, until it interrupts
    * users. They never change `canWrite`. Absent before ledger version 12.
@@ -86,6 +88,7 @@ export function summarizeUsers(placement: Placement): UsersObserved {
       placement.entrances.mainRegions.length < dns.value.length && { areEntrancesSplit: true }),
     ...(writeDoubt && { writeDoubt }),
     ...(lostRegion && { lostRegion }),
+    ...(dns.known && dns.value.some((region) => isOutageUntested(placement, region)) && { isOutageUntested: true }),
     ...(writeFailure && { writeFailure }),
     ...(placement.writeWarning && { writeWarning: placement.writeWarning }),
     ...(placement.writeRefusal && { isWriteRefused: true }),

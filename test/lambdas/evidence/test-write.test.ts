@@ -102,6 +102,9 @@ test.each([
   const detached = withStatus(buildPlacement({ writer: STANDBY, hasNoFollower: true, oldRegion: HOME }));
 
   expect([moving, detached].map((placement) => summarizeUsers(placement).canWrite)).toEqual([canWrite, canWrite]);
+  // The doubt silences no one.
+  expect(summarizeUsers(moving).isOutageUntested).toBe(canWrite === 'unknown' || undefined);
+  expect(evaluateAvailability(detached, getShop(), HOME)).toBe(canWrite === 'unknown' ? 'at-risk' : 'not-served');
   expect(send).not.toHaveBeenCalled();
 });
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/events/events.ts';
+import { findDueMovePage } from '../../../core/reconciler/waiting-move.ts';
 import { listPageFailureLines } from '../../../core/slack/messages/page-failure.ts';
 import { loadRecentOperations } from '../../../lambdas/ledger/recent-operations.ts';
 import { pageWaitingMove } from '../../../lambdas/reconciler/page-waiting-move.ts';
@@ -69,6 +70,25 @@ test.each([
 ] as const)('%s', async (_, canWrite, events, minutes) => {
   const { page } = await createMove(canWrite, ...events);
   expect(await page([3, 4, 15, 18, 19, 33])).toEqual(minutes.map((minute) => `${minute} ALARM`));
+});
+
+test.each([
+  [{}, false],
+  [{ isOutageUntested: true }, true],
+] as const)('a pause of a planned move that no user has noticed, with %j, pages: %s', async (doubt, isPaged) => {
+  const users = {
+    at: timeAt(120),
+    canWrite: 'unknown',
+    regions: [],
+    routedTo: [HOME],
+    writer: HOME,
+    ...doubt,
+  } as const;
+  const { ledger } = await createMove('all', { type: 'users-observed', by, data: users }, PAUSED);
+  const [move = expect.unreachable()] = (await loadRecentOperations(ledger, 'shop')).operations;
+
+  const page = findDueMovePage({ ...move, plan: { ...move.plan, forced: false } }, undefined, timeAt_ms(180));
+  expect(page !== undefined).toBe(isPaged);
 });
 
 test('a lock stops the repeats, but not the first page', async () => {
