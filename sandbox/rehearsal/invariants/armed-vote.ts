@@ -116,13 +116,22 @@ function wasReady({ name, config }: RunningApplication, at_ms: number, { world, 
   // A missing route or certificate fails only some requests, and a lost home fails them all.
   // A test write also succeeds in a sound standby whose tasks follow the writer.
   // Jobs that run twice harm less than an outage that lasts.
+  // The flag need not move users whom a health check has moved, and another condition demands that.
   const failures = state?.findings
     .filter(({ verdict, entrance }) => verdict === 'fail' && entrance === undefined)
     .filter(({ id }) => !/^(home-bucket|task-address|no-pod|unavailable-target|unsafe-move) /.test(id))
     .filter(
       ({ checks, id }) => checks.join() !== 'deployments' || !new RegExp(`^failed \\S+@${config.home}$`).test(id),
     );
-  const excused = ['armed', 'entrances', 'hosts', 'listener-rules', 'name-certificates', 'standby-write'];
+  const excused = [
+    'armed',
+    'entrances',
+    'flag-endpoint',
+    'hosts',
+    'listener-rules',
+    'name-certificates',
+    'standby-write',
+  ];
   return isRecent && failures?.every(({ checks }) => excused.includes(checks.join())) === true;
 }
 
