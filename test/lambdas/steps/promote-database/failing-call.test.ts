@@ -116,8 +116,8 @@ test('the first refusal after minutes of errors opens no abort, because a try ma
 const switching = known(observedDatabase({ status: 'switching-over', failover: { status: 'switching-over' } }));
 
 test.each<[string, History, string]>([
-  ['while Muster still tries', [databaseCalledAt(SWITCHOVER, 100), ERROR], 'ask'],
-  ['after Muster gave it up', [ERROR, noted({ kind: 'call-given-up' }, 300)], 'ask'],
+  ['while Muster still tries', [databaseCalledAt(SWITCHOVER, 100), ERROR], 'pause'],
+  ['after Muster gave it up', [ERROR, noted({ kind: 'call-given-up' }, 300)], 'pause'],
   [
     'after the failover was approved',
     [databaseCalledAt(SWITCHOVER, 100), ERROR, asked(FORCED_PROMOTE.plan, 280), decided('approved', 300)],
