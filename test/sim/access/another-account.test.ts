@@ -66,8 +66,10 @@ describe('a promote of an application in another account', () => {
     tags: 'core',
   }, async () => {
     const { world } = run;
-    // The other application lives in Muster's own account.
-    const calls = byMuster(world).filter(({ input }) => !JSON.stringify(input).includes('blog'));
+    // The other application lives in Muster's own account, and only its home is us-east-2.
+    const calls = byMuster(world).filter(
+      ({ input, region }) => !JSON.stringify(input).includes('blog') && region !== 'us-east-2',
+    );
     expect(new Set(calls.filter((call) => !isOwn(call)).map((call) => call.service))).toEqual(new Set(OF_APPLICATIONS));
     const wrong = calls.filter((call) => {
       const { name, role } = call.caller;
