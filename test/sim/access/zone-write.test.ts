@@ -114,15 +114,16 @@ test('a revoked role of a further entrance is NOT READY, but no reason against a
       traffic: { ...traffic, entrances: traffic.entrances?.map((one) => ({ ...one, zoneRole: ZONE_ROLE })) },
     };
   });
-  await tellStory(config, async (story) => {
+  const brokenRules = await tellStory(config, async (story) => {
     ZONE_ROLE_FAULTS.refused(story.world, WRITE_ROLE);
     expect(await listFindings(story)).toEqual([expect.stringContaining('fail: Muster could not move api.example.org')]);
     expect(await story.look('promote shop')).not.toContain('not follow the move');
   });
+  expect(brokenRules).toEqual([]);
 });
 
 test('a trial without an answer keeps the last result, and does not fail the function', async () => {
-  await tellStory(SHOP, async (story) => {
+  const brokenRules = await tellStory(SHOP, async (story) => {
     const hangChanges = () => failCalls(story.world, { action: 'ChangeResourceRecordSets', how: 'hang' });
     const endHang = hangChanges();
     expect(await listFindings(story)).toEqual([]);
@@ -138,6 +139,7 @@ test('a trial without an answer keeps the last result, and does not fail the fun
     hangChanges();
     expect([findings.length, await listFindings(story)]).toEqual([1, findings]);
   });
+  expect(brokenRules).toEqual([]);
 });
 
 test('users leave a lost home', async () => {

@@ -38,9 +38,13 @@ test.each(ADDRESSES)('behind %s, `restartTasks: false` keeps the tasks, so their
   const tell = async (story: Story): Promise<void> => {
     expect((await story.run('promote shop'))?.ended?.outcome).toBe('succeeded');
     expect([getRestart(story)?.acts ?? [], story.readUsers()]).toEqual([[], ['us-west-2 read-only']]);
+    await story.wait(0.1);
+    expect(story.readSlack()).toContain('health check');
+    expect(story.readSlack()).not.toContain('Users are served');
   };
-  // Without a test write, Muster cannot see this outage. So the rules would object to it.
-  await tellStory(buildFile([...words, 'no-write-url'], false), tell, { changes: KEPT });
+  // Without a test write, Muster cannot see this outage. So the rules object to it.
+  const brokenRules = await tellStory(buildFile([...words, 'no-write-url'], false), tell, { changes: KEPT });
+  expect(brokenRules.map(({ rule }) => rule)).toEqual(['words-are-true']);
 });
 
 test('a failback restarts the tasks at home, which have been connected to the standby’s database', async () => {

@@ -116,7 +116,7 @@ test('a revoked right is NOT READY, fails a drill, and holds a planned move befo
 
 test('readiness names a wrong token, record, TTL and proxy', async () => {
   const config = atCloudflare(['aurora', 'ecs', 'table', 'one-region'], { hasHeader: false });
-  await tellStory(config, async (story) => {
+  const brokenRules = await tellStory(config, async (story) => {
     const { services, switchStandIns } = story.world;
     const expectFinding = async (pattern: RegExp) =>
       expect(await listFindings(story)).toEqual([expect.stringMatching(pattern)]);
@@ -138,6 +138,7 @@ test('readiness names a wrong token, record, TTL and proxy', async () => {
     expect(await listFindings(story)).toEqual([]);
     expectTokenUnseen(story);
   });
+  expect(brokenRules).toEqual([]);
 });
 
 test.each([
