@@ -33,7 +33,7 @@ export function allowReadProxies(
   });
 }
 
-/** The Service Authorization Reference requires the proxy's target group. The databases are there in case IAM checks them too. */
+/** The Service Authorization Reference requires the proxy's target group. It also lists an instance, but no cluster. */
 export function allowRegisterProxies(
   deployment: DeploymentTarget,
   sides: readonly Side[] = SIDES,
@@ -45,7 +45,7 @@ export function allowRegisterProxies(
     ...grantIfAnyResource({
       sid: 'RegisterProxies',
       actions: ['rds:RegisterDBProxyTargets'],
-      resources: [...toEveryArn('target-group', databases), ...databases],
+      resources: [...toEveryArn('target-group', databases), ...databases.filter((arn) => arn.includes(':db:'))],
       wildcardReason,
     }),
   ];

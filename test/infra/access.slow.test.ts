@@ -54,6 +54,7 @@ const WORKING = [
   'step-rescue-snapshot',
   'step-restore-infrastructure-code',
   'step-scale-out',
+  'step-set-switches',
   'step-scale-test',
   'step-set-rotation',
   'step-smoke-tests',
