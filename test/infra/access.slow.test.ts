@@ -54,9 +54,9 @@ const WORKING = [
   'step-rescue-snapshot',
   'step-restore-infrastructure-code',
   'step-scale-out',
-  'step-set-switches',
   'step-scale-test',
   'step-set-rotation',
+  'step-set-switches',
   'step-smoke-tests',
   'step-snapshot-stale',
   'step-stop-writes',
@@ -79,7 +79,7 @@ describe('the cross-account access stack', () => {
 
   test('the cross-account stack has roles only for functions that access applications', () => {
     const working = MAIN_FUNCTIONS.map(({ name }) => name).filter((name) =>
-      rightsOf(own.muster, name).some((one) => JSON.stringify(one).match(/shop|route53:|"\*"/)),
+      rightsOf(own.muster, name).some((one) => JSON.stringify(one).match(/shop|route53:|rds:|"\*"/)),
     );
     expect([...there().access.roleNames].sort()).toEqual(working.map(roleOf).sort());
     expect([...there().access.roleNames].sort()).toEqual(WORKING.map(roleOf).sort());
