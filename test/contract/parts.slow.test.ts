@@ -31,18 +31,23 @@ test('each test file outside test/sim is in exactly one part', () => {
   expect(byPart.at(-1)).toEqual(['test/infra/privilege.slow.test.ts']);
 });
 
-test('npm test, the core and the shards together have each scenario test once', () => {
+test('npm test, the core, the pinned replays and the shards together have each scenario test once', () => {
   const all = list(PARTS, 'test/sim/');
   expect(new Set(all.map((name) => name.split(' ')[0]))).toEqual(new Set(FILES.filter(isScenarioFile)));
-  const [quick = [], core = [], ...shards] = ['quick', 'core', ...SHARDS].map((part) => list([part], 'test/sim/'));
-  expect([...quick, ...core, ...shards.flat()].sort()).toEqual(all);
+  const [quick = [], core = [], pinned = [], ...shards] = ['quick', 'core', 'pinned', ...SHARDS].map((part) =>
+    list([part], 'test/sim/'),
+  );
+  expect([...quick, ...core, ...pinned, ...shards.flat()].sort()).toEqual(all);
 
   expect(quick, `one for each of ${Object.values(QUICK_SCENARIOS)}`).toHaveLength(4);
-  const replays: { name: string; isCore?: true }[] = JSON.parse(
+  const replays: { name: string; isCore?: true; pinnedBy?: object }[] = JSON.parse(
     readFileSync(`${ROOT}test/sim/once-failed.json`, 'utf8'),
   );
   expect(replays.filter(({ name, isCore }) => isCore && !core.some((one) => one.endsWith(name)))).toEqual([]);
-  for (const shard of shards) expect(shard.length).toBeGreaterThan((all.length - core.length) / 8);
+  expect(pinned.map((one) => one.split(' > ').at(-1)).sort()).toEqual(
+    replays.flatMap(({ name, isCore, pinnedBy }) => (pinnedBy && !isCore ? name : [])).sort(),
+  );
+  for (const shard of shards) expect(shard.length).toBeGreaterThan((0.75 * shards.flat().length) / SHARDS.length);
 });
 
 test('the tag `core` is used only in test/sim, because it has no effect elsewhere', () => {

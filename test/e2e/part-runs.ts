@@ -1,6 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { installTools } from '../../scripts/tools.ts';
+import { formatReplay } from '../runner/replay.ts';
 
 /** A run of one part of Muster against a real program. It needs no deployment and no namespace. */
 interface PartRun {
@@ -43,6 +44,9 @@ export const PART_RUNS: Readonly<Record<string, PartRun>> = {
 
 export const isPartRun = (name: string): boolean => Object.hasOwn(PART_RUNS, name);
 
+export const formatFailure = (name: string, folder: string): string =>
+  `FAILED: ${name}. Its logs are in ${folder}\n${formatReplay(`npm run e2e -- ${name}`)}`;
+
 /** Plays one after the other. Returns a line for each that has failed. */
 export async function playParts(names: readonly string[], out: string, rows: number): Promise<readonly string[]> {
   const failures: string[] = [];
@@ -54,7 +58,7 @@ export async function playParts(names: readonly string[], out: string, rows: num
       console.log(`${name} PASSED after ${Math.round((Date.now() - began_ms) / 1000)} s`);
     } catch (error) {
       console.error(error);
-      failures.push(`FAILED: ${name}. Its logs are in ${folder}`);
+      failures.push(formatFailure(name, folder));
     }
   }
   return failures;

@@ -88,7 +88,10 @@ function mayAssume({ resource, context }: Asked, ownRole: string, trusted: Trust
   return trusts(statements, `arn:aws:iam::${ACCOUNT}:role/${ownRole}`, context);
 }
 
-export async function expectCallsAllowed({ config, needed }: Recording): Promise<void> {
+export async function expectCallsAllowed({ config, needed }: Recording, { isValidated = false } = {}): Promise<void> {
   expect(needed.length).toBeGreaterThan(10);
-  expect(listDeniedCalls(needed, await synthesize(config)), 'calls that the deployed policies deny').toEqual([]);
+  expect(
+    listDeniedCalls(needed, await synthesize(config, { isValidated })),
+    'calls that the deployed policies deny',
+  ).toEqual([]);
 }

@@ -25,7 +25,7 @@ beforeAll(async () => {
     const recording = kept ?? (await recordedNeeds(scenario));
     recordings.set(scenario.name, recording);
     const key = JSON.stringify(recording.config);
-    if (!templates.has(key)) templates.set(key, await synthesize(recording.config));
+    if (!templates.has(key)) templates.set(key, await synthesize(recording.config, { isValidated: true }));
   }
 }, 3_600_000);
 

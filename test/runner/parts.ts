@@ -6,8 +6,11 @@ import { getSet } from './sets.ts';
 
 export const SHARDS = ['shard-1', 'shard-2', 'shard-3', 'shard-4', 'shard-5', 'shard-6'] as const;
 
-/** Each test is in one part. `quick` is `npm test`. `privilege` judges the calls that all other parts have recorded. */
-export const PARTS = ['quick', 'core', ...SHARDS, 'privilege'] as const;
+/**
+ * Each test is in one part. `quick` is `npm test`. `pinned` has the replays whose cause a unit test pins. `privilege` judges the
+ * calls that the core and the shards have recorded.
+ */
+export const PARTS = ['quick', 'core', ...SHARDS, 'pinned', 'privilege'] as const;
 export type Part = (typeof PARTS)[number];
 
 /** The environment variable in which test/runner/run.ts names the parts to play. */
@@ -31,6 +34,7 @@ const PLAYS_STORIES = /\b(tellStory|playRows|playListedScenario)\b/;
 
 const readTests = (file: string): string => readFileSync(join(import.meta.dirname, '../..', file), 'utf8');
 
+const REPLAYS_FILE = 'test/sim/explorer/replays.test.ts';
 const PRIVILEGE_FILE = 'test/infra/privilege.slow.test.ts';
 
 /** A set-up or a variable that tests share. They may depend on each other then, so they stay in one shard. */
@@ -57,6 +61,7 @@ export function getPart(file: string, testName: string, tags: readonly string[])
   if (part !== undefined) return part;
   if (QUICK_SCENARIOS[file]?.test(testName)) return 'quick';
   if (tags.includes('core')) return 'core';
+  if (tags.includes('pinned')) return 'pinned';
   const hasSharedState = SHARED_STATE.test(readTests(file));
   return pickShard(hasSharedState ? file : `${file} ${testName}`);
 }
@@ -65,5 +70,6 @@ export function getPart(file: string, testName: string, tags: readonly string[])
 export function listPartsOfFile(file: string): readonly Part[] {
   const part = findPartOfFile(file);
   if (part !== undefined) return [part];
+  if (file === REPLAYS_FILE) return ['core', ...SHARDS, 'pinned'];
   return file in QUICK_SCENARIOS ? ['quick', 'core', ...SHARDS] : ['core', ...SHARDS];
 }

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { DotReporter, type TestCase, type TestModule } from 'vitest/node';
+import { DotReporter, type TestCase, type TestModule, type TestSuite } from 'vitest/node';
+import { formatReplay, formatTestCommand } from './replay.ts';
 
 /** With the file's hooks and imports. */
 interface FileCost {
@@ -38,7 +39,9 @@ export class TestReporter extends DotReporter {
     if (this.#isSelected(test)) super.onTestCaseResult(test);
     const result = test.result();
     // The details follow at the end, which may be half an hour away.
-    if (result.state === 'failed') this.log(`\nFAILED ${formatTest(test)}: ${result.errors[0]?.message.slice(0, 500)}`);
+    if (result.state !== 'failed') return;
+    this.log(`\nFAILED ${formatTest(test)}: ${result.errors[0]?.message.slice(0, 500)}`);
+    this.log(formatReplay(formatTestCommand(getFile(test.module), getTitle(test))));
   }
 
   override reportTestSummary(): void {
@@ -52,8 +55,10 @@ export class TestReporter extends DotReporter {
     }
     // A file that does not load, or a hook that throws, fails no test.
     for (const module of modules)
-      for (const { message } of [module, ...module.children.allSuites()].flatMap((suite) => suite.errors()))
-        this.log(`FAILED ${relative('.', module.moduleId)}: ${message.slice(0, 500)}`);
+      for (const { message } of [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())) {
+        this.log(`FAILED ${getFile(module)}: ${message.slice(0, 500)}`);
+        this.log(formatReplay(formatTestCommand(getFile(module))));
+      }
     // Neither does an unhandled rejection, or a process of vitest that dies.
     for (const error of this.ctx.state.getUnhandledErrors()) this.log(`FAILED ${formatUnhandledError(error)}`);
     const report: TestReport = {
@@ -65,12 +70,18 @@ export class TestReporter extends DotReporter {
   }
 
   #isSelected(test: TestCase): boolean {
-    const isNamed = this.ctx.config.testNamePattern?.test(test.fullName.replaceAll(' > ', ' ')) ?? true;
+    const isNamed = this.ctx.config.testNamePattern?.test(getTitle(test)) ?? true;
     return isNamed && test.meta().isInOtherPart !== true;
   }
 }
 
-const formatTest = ({ module, fullName }: TestCase): string => `${relative('.', module.moduleId)} > ${fullName}`;
+const getFile = ({ moduleId }: TestModule): string => relative('.', moduleId);
+
+/** Returns what vitest's `-t` is compared with. */
+const getTitle = ({ parent, name }: TestCase | TestSuite): string =>
+  parent.type === 'module' ? name : `${getTitle(parent)} ${name}`;
+
+const formatTest = ({ module, fullName }: TestCase): string => `${getFile(module)} > ${fullName}`;
 
 function formatUnhandledError(error: unknown): string {
   const { VITEST_TEST_PATH: path, message = String(error) }: Partial<Record<string, string>> = Object(error);
@@ -80,7 +91,7 @@ function formatUnhandledError(error: unknown): string {
 function measureFile(module: TestModule): FileCost {
   const { prepareDuration, setupDuration, collectDuration, duration } = module.diagnostic();
   return {
-    path: relative('.', module.moduleId),
+    path: getFile(module),
     wall_s: (prepareDuration + setupDuration + collectDuration + duration) / 1000,
     cpu_s: module.meta().cpu_s ?? 0,
   };

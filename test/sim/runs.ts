@@ -54,7 +54,9 @@ export async function playListedScenario(name: string, seed = '1'): Promise<Run>
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
   const run = await playScenario(scenario, seed);
-  if (seed === SEED) await expectCallsAllowed(keepNeeds(scenario, run.config, run.artifacts, run.world));
+  // Validated, so that test/infra/privilege.slow.test.ts need not synthesize this configuration again.
+  if (seed === SEED)
+    await expectCallsAllowed(keepNeeds(scenario, run.config, run.artifacts, run.world), { isValidated: true });
   return run;
 }
 

@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { loadBundles } from '../../../cli/built.ts';
 import { V8_FLAGS } from '../../../cli/v8-flags.ts';
+import { shellQuote } from '../../../core/base/shell.ts';
+import { formatExactPattern, formatReplay } from '../../runner/replay.ts';
 import { listNeededActions, updateSweptActions } from './coverage.ts';
 import { addResult, getResultsFile, type Result, readResults } from './results.ts';
 import { formatRow, ROWS, type Row } from './rows.ts';
@@ -68,6 +70,12 @@ async function playInChildren(file: string): Promise<void> {
   await Promise.all(children);
 }
 
+function formatFailure({ title, problems }: Result): string {
+  const selection = title.split(': ').map(formatExactPattern).join(': ');
+  const command = `DENY=${shellQuote(selection)} TIMELINE=cell.txt npm run test:denials`;
+  return `${title}\n  ${problems.join('\n  ')}\n${formatReplay(command)}`;
+}
+
 function printSummary(file: string): void {
   const known = readResults(file);
   const getResult = (title: string): Result =>
@@ -87,9 +95,8 @@ function printSummary(file: string): void {
 
   const failed = results.filter(({ problems }) => problems.length > 0);
   const gaps = DENY === '' ? updateSweptActions(sounds.flatMap(({ actions = [] }) => actions)) : [];
-  const failures = [...failed.map(({ title, problems }) => `${title}\n  ${problems.join('\n  ')}`), ...gaps];
+  const failures = [...failed.map(formatFailure), ...gaps];
   for (const failure of failures) console.log(`FAILED ${failure}`);
-  if (failed.length > 0) console.log("Play one with `DENY='^TITLE$' TIMELINE=cell.txt npm run test:denials`.");
   console.log(`\n${results.length - failed.length} passed, ${failures.length} failed`);
   process.exitCode = failures.length === 0 && cells.length > 0 ? 0 : 1;
 }

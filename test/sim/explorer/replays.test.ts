@@ -9,7 +9,7 @@ const KEPT = JSON.parse(readFileSync(new URL('../once-failed.json', import.meta.
   readonly name: string;
   /** The run is about two writers, lost writes or a false "served", so every run of CI plays it. */
   readonly isCore?: true;
-  /** The title or row of a unit test that fails without the repair. It guards the repair while CI plays other shards. */
+  /** The title or row of a unit test that fails without the repair. Without `isCore`, only `.ci/run all` plays the run then. */
   readonly pinnedBy?: { readonly file: string; readonly test: string };
   readonly run: unknown;
 }[];
@@ -21,8 +21,8 @@ describe('runs that once failed', () => {
     expect(pins.filter((pin) => !readTests(pin.file).includes(`'${pin.test}'`))).toEqual([]);
   });
 
-  for (const { name, isCore, run } of KEPT)
-    test(name, { tags: isCore ? 'core' : [] }, async () => {
+  for (const { name, isCore, pinnedBy, run } of KEPT)
+    test(name, { tags: [...(isCore ? ['core'] : []), ...(pinnedBy ? ['pinned'] : [])] }, async () => {
       const parsed = parseRun(run);
       if (typeof parsed === 'string') throw new Error(parsed);
       const player = createInProcessPlayer({ config: await loadConfigOrExample(), application: 'shop', isOwn: false });
