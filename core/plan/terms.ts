@@ -17,10 +17,6 @@ export interface Terms {
   readonly app?: StoredApp;
   /** Its tasks restart although muster.yaml has no `restartTasks`. `app` has false then, which was 0.14.0's default. */
   readonly restartsByDefault?: true;
-  /** Its services of the kind `lambda`. They are not in `app`, because 0.13.0 submits only a draft of that form. */
-  readonly lambdaServices?: ApplicationConfig['services'];
-  /** With those, the names of all services in the order of muster.yaml, on which a plan's hash depends. */
-  readonly serviceOrder?: readonly string[];
   readonly rule: ApprovalConfig;
   /** The rule for approving a deletion. Left out if nothing is deleted. */
   readonly deletion?: ApprovalConfig;
@@ -28,6 +24,16 @@ export interface Terms {
   readonly approvers: readonly Approver[];
   /** Other applications that use the same resources. Left out if there are none. */
   readonly neighbours?: readonly ResourceNeighbour[];
+}
+
+/**
+ * 0.13.0 and 0.14.0 stored the services of the kind `lambda` outside `app`. `parseStoredEvent` must not move them,
+ * because the plan carries the hash of the terms as they were stored.
+ */
+interface OldTerms extends Terms {
+  readonly lambdaServices?: ApplicationConfig['services'];
+  /** The names of all services in the order of muster.yaml, on which a plan's hash depends. */
+  readonly serviceOrder?: readonly string[];
 }
 
 type StoredApp = ApplicationConfig & { readonly restartTasks: boolean };
@@ -63,14 +69,9 @@ export function createTerms(config: Config, kind: OperationKind, application: st
   const neighbours = listResourceNeighbours(config, application);
   const canDelete =
     KIND_TRAITS[kind].mayDeleteStaleDatabase && app !== undefined && getDatabaseRules(app).recreate !== null;
-  const services = app?.services.filter(({ kind }) => kind !== 'lambda') ?? [];
-  const lambdaServices = app?.services.filter(({ kind }) => kind === 'lambda') ?? [];
   return {
-    ...(app && { app: toStoredApp({ ...app, services }) }),
+    ...(app && { app: toStoredApp(app) }),
     ...(app && app.restartTasks === undefined && restartsTasks(app) && { restartsByDefault: true }),
-    ...(lambdaServices.length === 0
-      ? {}
-      : { lambdaServices, serviceOrder: app?.services.map(({ name }) => name) ?? [] }),
     rule: getConfiguredApprovalRule(config, kind),
     ...(canDelete ? { deletion: config.approvals.delete } : {}),
     approvers,
@@ -81,13 +82,10 @@ export function createTerms(config: Config, kind: OperationKind, application: st
 /** The plan carries this hash, so that a vote on the plan is also a vote on its terms. */
 export const hashTerms = (terms: Terms, digest: Digest): string => digest(toCanonicalJson(terms));
 
-/**
- * Returns whether both are equal, whatever the order of their keys, and wherever they keep their functions. So the next
- * release can stop writing `lambdaServices`.
- */
+/** Returns whether both are equal, whatever the order of their keys. A draft from before an upgrade has `OldTerms`. */
 export const areSameTerms = (left: Terms, right: Terms): boolean => toComparable(left) === toComparable(right);
 
-function toComparable(terms: Terms): string {
+function toComparable(terms: OldTerms): string {
   const { lambdaServices: _services, serviceOrder: _order, ...rest } = terms;
   const app = getApprovedApp({ request: { terms } });
   return toCanonicalJson({ ...rest, ...(app && { app }) });
@@ -106,7 +104,7 @@ export const getApprovedAppOr = (fallbackApp: ApplicationConfig, holder: HasTerm
 
 /** Returns the application as it was approved. Undefined for the self-test, which has none. */
 export function getApprovedApp({ request }: HasTerms): ApplicationConfig | undefined {
-  const { app: stored, lambdaServices, restartsByDefault, serviceOrder = [] } = request.terms;
+  const { app: stored, lambdaServices, restartsByDefault, serviceOrder = [] }: OldTerms = request.terms;
   const app = stored && restartsByDefault ? { ...stored, restartTasks: undefined } : stored;
   if (app === undefined || lambdaServices === undefined) return app;
 

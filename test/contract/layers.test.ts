@@ -131,7 +131,6 @@ const ALLOWED_COMPARISONS: Readonly<Record<string, Readonly<Record<string, numbe
     'cli/setup/stacks.ts': 2,
     'cli/setup/steps.ts': 2,
   },
-  'Stored terms keep a kind apart, as 0.13.0 expects of a draft': { 'core/plan/terms.ts': 2 },
   'They choose a word, a button or a scenario': {
     'cli/rehearse/rehearse.ts': 5,
     'cli/report-text.ts': 1,

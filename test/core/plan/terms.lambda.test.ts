@@ -1,22 +1,46 @@
 import { expect, test } from 'vitest';
-import { areSameTerms, createTerms, getApprovedApp, toStoredApp } from '../../../core/plan/terms.ts';
+import { toCanonicalJson } from '../../../core/base/canonical.ts';
+import { EVENT_VERSION } from '../../../core/events/events.ts';
+import { parseStoredEvent } from '../../../core/ledger/stored.ts';
+import { areSameTerms, createTerms, getApprovedApp, hashTerms, type Terms } from '../../../core/plan/terms.ts';
 import { buildShape } from '../../sim/stories/shape.ts';
 import { getShop } from '../fixture.ts';
 
-test('the terms keep functions apart for 0.13.0, and give the services back in their order', () => {
-  const config = buildShape(['no-db', 'lambda']);
-  const services = [...getShop(config).services, ...getShop(buildShape(['no-db', 'ecs'])).services];
-  const terms = createTerms({ ...config, applications: { shop: { ...getShop(config), services } } }, 'promote', 'shop');
+const config = buildShape(['no-db', 'lambda']);
+const functions = getShop(config).services;
+const tasks = getShop(buildShape(['no-db', 'ecs'])).services.map((service) => ({ ...service, name: 'tasks' }));
+const services = [...functions, ...tasks];
+const terms = createTerms({ ...config, applications: { shop: { ...getShop(config), services } } }, 'promote', 'shop');
 
-  expect(terms.app?.services.map(({ kind }) => kind)).toEqual(['ecs']);
-  expect(getApprovedApp({ request: { terms } })?.services).toEqual(services);
+/** The same terms as 0.13.0 and 0.14.0 stored them. */
+const oldTerms = {
+  ...terms,
+  app: { ...terms.app, services: tasks },
+  lambdaServices: functions,
+  serviceOrder: services.map(({ name }) => name),
+};
+
+function readStored(stored: object): Terms {
+  const event = parseStoredEvent(
+    toCanonicalJson({ v: EVENT_VERSION, type: 'operation-drafted', data: { terms: stored } }),
+  );
+  return event.type === 'operation-drafted' ? event.data.terms : expect.unreachable();
+}
+
+test('the terms keep all services in `app`', () => {
+  expect(terms.app?.services).toEqual(services);
+  expect(terms).not.toHaveProperty('lambdaServices');
 });
 
-test('terms with their functions in `app` equal those that keep them apart, unless a service differs', () => {
-  const config = buildShape(['no-db', 'lambda']);
-  const terms = createTerms(config, 'promote', 'shop');
-  const { lambdaServices: _services, serviceOrder: _order, ...withoutFunctions } = terms;
+test('a request that was stored with its functions apart gives its services in their order', () => {
+  expect(getApprovedApp({ request: { terms: readStored(oldTerms) } })?.services).toEqual(services);
+});
 
-  expect(areSameTerms({ ...withoutFunctions, app: toStoredApp(getShop(config)) }, terms)).toBe(true);
-  expect(areSameTerms(withoutFunctions, terms)).toBe(false);
+test('such a request keeps the hash that its plan carries, so that its operation can go on', () => {
+  expect(hashTerms(readStored(oldTerms), (text) => text)).toBe(toCanonicalJson(oldTerms));
+});
+
+test('such a draft has the terms of today, unless a service differs', () => {
+  expect(areSameTerms(readStored(oldTerms), terms)).toBe(true);
+  expect(areSameTerms(readStored({ ...oldTerms, lambdaServices: [] }), terms)).toBe(false);
 });
