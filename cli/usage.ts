@@ -5,6 +5,7 @@ import {
   REGION_PATTERN,
   REGIONS,
 } from '../core/base/config/regions.ts';
+import type { Mode } from '../core/base/mode.ts';
 import { findNearestWord } from '../core/base/nearest.ts';
 import { TemplateLimitError } from '../infra/limits.ts';
 
@@ -136,4 +137,9 @@ export function requireWebUrl(source: string, text: string, example: string): UR
   // Check the scheme explicitly, because `localhost:4567` parses as a URL with the scheme `localhost`.
   if (/^\s*https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text);
   throw new UsageError(`${source} '${text}' is not a URL: write it like ${example}`);
+}
+
+export function requireMode(text: string): Mode {
+  if (text === 'observe' || text === 'drill' || text === 'move') return text;
+  throw new UsageError(`--mode '${text}': write 'observe', 'drill' or 'move'`);
 }

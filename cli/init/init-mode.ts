@@ -1,11 +1,6 @@
 import type { Mode } from '../../core/base/mode.ts';
-import { UsageError } from '../usage.ts';
+import { requireMode } from '../usage.ts';
 import type { InitQuestions } from './init-questions.ts';
-
-export function requireMode(text: string): Mode {
-  if (text === 'observe' || text === 'drill' || text === 'move') return text;
-  throw new UsageError(`--mode '${text}': write 'observe', 'drill' or 'move'`);
-}
 
 const QUESTION = `What may Muster do? A higher mode needs a deployment, which may fail during an outage.
   observe  watch, alert and plan; the smallest deployment

@@ -1,13 +1,11 @@
 import * as v from 'valibot';
+import { ALIAS_TTL_S } from '../aws/alias.ts';
 import type { ApplicationConfig, TrafficConfig } from '../base/config/schema.ts';
 import { getTrafficTtl_s } from '../base/config/traffic-zone.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
 
 type HasTraffic = Pick<ApplicationConfig, 'traffic'>;
-
-/** An alias of a load balancer or an API has this TTL, whatever muster.yaml states. */
-export const ALIAS_TTL_S = 60;
 
 const PreflightTtl = v.object({ ttl_s: v.number() });
 

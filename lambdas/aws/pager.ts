@@ -2,6 +2,7 @@ import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { Config } from '../../core/base/config/schema.ts';
 import { withInstalledManual } from '../../core/base/manual-path.ts';
 import { PAGING_TOPIC_NAME } from '../../core/base/names.ts';
+import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import { requireEnvVariable } from '../base/environment.ts';
 import { toCallFailure } from '../base/errors.ts';
@@ -40,12 +41,13 @@ export function getPagingTopicArn({ paging }: Pick<Config, 'paging'>): string {
  * (docs/guides/slack-and-paging.md).
  */
 export async function publishPagerMessage(
-  config: Pick<Config, 'paging'>,
-  page: PagerMessage,
+  config: Pick<Config, 'paging' | 'slack'>,
+  message: PagerMessage,
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<void> {
   const topicArn = getPagingTopicArn(config);
   const [, , , region = '', account = ''] = topicArn.split(':');
+  const page = withSlashCommand(message, config.slack.command);
   const text = withInstalledManual(page.text);
   const state = page.isResolved === true ? 'OK' : 'ALARM';
   const subject = [...`${state}: ${page.subject}`.replace(/\p{C}/gu, ' ')].slice(0, MAX_SUBJECT_LENGTH).join('');
@@ -59,14 +61,14 @@ export async function publishPagerMessage(
     Region: region,
     OldStateValue: page.isResolved === true ? 'ALARM' : 'OK',
   });
-  const message = { default: text, http: alarmJson, https: alarmJson, sms: truncateForSms(subject) };
+  const texts = { default: text, http: alarmJson, https: alarmJson, sms: truncateForSms(subject) };
   await new SNSClient(createClientConfig(region, retryPolicy))
     .send(
       new PublishCommand({
         TopicArn: topicArn,
         Subject: subject,
         MessageStructure: 'json',
-        Message: JSON.stringify(message),
+        Message: JSON.stringify(texts),
       }),
     )
     .catch((error: Error) => {

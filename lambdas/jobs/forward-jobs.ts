@@ -1,7 +1,6 @@
 import { chooseBatch, type QueueFailure } from '../../core/aws/queues.ts';
 import type { Job, QueueClient } from '../aws/queues.ts';
 import { createLimiter } from '../base/limiter.ts';
-import { createByteBudget } from './byte-budget.ts';
 
 /** The seconds of a run after which no batch is begun, and no copy is sent. The function times out after a minute. */
 const RECEIVE_UNTIL_S = 30;
@@ -18,7 +17,7 @@ const batches = createLimiter(LOOP_COUNT);
 /** SQS's largest message (API reference, SendMessage). Nothing tells a job's size before it is received. */
 const MAX_JOB_BYTES = 1024 * 1024;
 /** For all queues together. The SDK and the garbage that waits for its collection take several times as much. */
-const withBytesInFlight = createByteBudget(32 * MAX_JOB_BYTES);
+const bytesInFlight = createLimiter(32 * MAX_JOB_BYTES);
 const MAX_HELD_BYTES = 20 * MAX_JOB_BYTES;
 /** For each queue, because a run retries them one after the other. */
 const MAX_HELD_BATCHES = 10;
@@ -129,7 +128,8 @@ export async function forwardJobs(transfer: Transfer): Promise<TransferResult> {
   return result;
 }
 
-const runBatch: typeof withBytesInFlight = (bytes, task) => batches.run(() => withBytesInFlight(bytes, task));
+const runBatch = <T>(bytes: number, task: (shrinkTo: (bytes: number) => void) => Promise<T>): Promise<T> =>
+  batches.run(() => bytesInFlight.run(task, bytes));
 
 /** Sends the jobs of one receive in their order, deletes those that were accepted, and holds the others. */
 async function forwardBatch(

@@ -1,6 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
-import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { isWriterMove } from '../../core/data/kinds.ts';
 import { isWithinMetricWindow, METRIC_DELAY_S } from '../../core/data/store.ts';
 import { toEvents } from '../../core/events/events.ts';
@@ -22,16 +21,15 @@ import { getTrafficMove, getTrafficRules } from '../../core/traffic/kinds.ts';
 import { formatLastingLoss } from '../../core/wording/partners.ts';
 import { prefixIfDrill } from '../../core/wording/text.ts';
 import { getMetricsClient } from '../aws/metric-data.ts';
-import { publishPagerMessage } from '../aws/pager.ts';
 import { readMetricSeries } from '../aws/series.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { readEventSourceArn } from '../jobs/evidence.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../ledger/recent-operations.ts';
 import { INTERACTIVE_LIMITS } from '../plan/limits.ts';
-import { SINGLE_QUICK_TRY } from '../runner/paging.ts';
 import type { Guard } from '../steps/guard.ts';
 import { loadTablePartners } from '../steps/partners.ts';
+import { openMovePages } from './move-pages.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
 /** The reconciler starts at any second of each minute, and one run may fail. */
@@ -150,27 +148,21 @@ const isWorthPage = (move: Operation, now_ms: number): boolean =>
 /** Pages once for users' writes in the old region. People resolve the incident, because Muster cannot recover them. */
 export async function pageLateUsers(
   { name, operations }: ApplicationHistory,
-  { config, ledger, now_ms }: ReconcilerDependencies,
+  deps: ReconcilerDependencies,
 ): Promise<void> {
-  const move = operations.find((one) => isWorthPage(one, now_ms));
+  const move = operations.find((one) => isWorthPage(one, deps.now_ms));
   if (move === undefined) return;
-  const stream = ledger.shape(`${name}/late-loss-pages`);
-  const [event] = toEvents(await ledger.readNewest(stream, 1));
-  if (event?.type === 'move-paged' && event.data.operation === move.id) return;
+  const pages = await openMovePages(deps, `${name}/late-loss-pages`);
+  if (pages.last?.data.operation === move.id) return;
 
   const subject = `${prefixIfDrill(move.plan, 'Muster')}: ${name} may have lost more writes than its move reported`;
-  const partners = await loadTablePartners({ config, ledger }, move);
+  const partners = await loadTablePartners(deps, move);
   const partner = partners.find(({ isBehind }) => isBehind)?.name;
   const lines = [
     formatLossSentence(move),
     ...(partner === undefined ? [] : [formatLastingLoss(name, partner, move.plan).replaceAll('`', '')]),
     `The report has the steps: npx --no-install muster report ${move.id}`,
   ];
-  const text = withSlashCommand(lines.join('\n'), config.slack.command);
-  await publishPagerMessage(config, { incidentName: `${move.id}-late-loss`, subject, text }, SINGLE_QUICK_TRY);
-  await ledger.append(stream, () => ({
-    type: 'move-paged',
-    by: 'muster:reconciler',
-    data: { operation: move.id, step: 'report' },
-  }));
+  const page = { incidentName: `${move.id}-late-loss`, subject, text: lines.join('\n') };
+  await pages.send({ operation: move.id, step: 'report' }, page);
 }

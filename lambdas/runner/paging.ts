@@ -2,7 +2,6 @@ import { getApprovalRule } from '../../core/approvals/rule.ts';
 import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/approvals/solo-approval.ts';
 import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
-import { withSlashCommand } from '../../core/base/slash-command.ts';
 import type { EventData } from '../../core/events/events.ts';
 import {
   findOpenVetoWindow,
@@ -198,10 +197,7 @@ export async function pageIfDue(
   const now = new Date(deps.getNow_ms()).toISOString();
   const { subject, text } = deps.pageFormatter.formatDuePage(operation, deps.config, now, duePage.why, members);
   try {
-    await publishPagerMessage(
-      deps.config,
-      withSlashCommand({ incidentName: operation.id, subject, text }, deps.config.slack.command),
-    );
+    await publishPagerMessage(deps.config, { incidentName: operation.id, subject, text });
   } catch (error) {
     // The approval continues without the page. Slack still has the request, and the thread says that the page failed.
     const data = {
@@ -248,10 +244,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
   try {
     const sending = publishPagerMessage(
       config,
-      withSlashCommand(
-        { incidentName: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
-        config.slack.command,
-      ),
+      { incidentName: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
       SINGLE_QUICK_TRY,
     );
     await recordPageOutcome(deps.ledger, operation, sending);
@@ -273,10 +266,7 @@ export async function resolvePagerIncident(
   try {
     await publishPagerMessage(
       config,
-      withSlashCommand(
-        { incidentName: operation.id, ...pageFormatter.formatResolvedPage(operation, config), isResolved: true },
-        config.slack.command,
-      ),
+      { incidentName: operation.id, ...pageFormatter.formatResolvedPage(operation, config), isResolved: true },
       SINGLE_QUICK_TRY,
     );
   } catch (error) {

@@ -1,4 +1,3 @@
-import { withSlashCommand } from '../../core/base/slash-command.ts';
 import type { StepId } from '../../core/base/step-rules.ts';
 import { getStepDefinition } from '../../core/flows/registry.ts';
 import { isApprovedByMuster } from '../../core/operation/armed.ts';
@@ -37,7 +36,7 @@ export async function updateStallPage(
     ...(isOver ? formatStallOverPage(operation, step) : formatStallPage(operation, step, config)),
     ...(isOver && { isResolved: isOver }),
   };
-  const sending = publishPagerMessage(config, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY);
+  const sending = publishPagerMessage(config, page, SINGLE_QUICK_TRY);
   const result = await tryCall(isOver ? sending : recordPageOutcome(deps.ledger, operation, sending, step));
   if (!result.ok) logError('the page about a stalled step was not sent', { why: result.failure.text });
   else if (!isOver) await recordStepNote(deps, operation, step, { kind: 'stall-paged' });

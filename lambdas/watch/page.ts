@@ -1,5 +1,4 @@
 import { mayMove } from '../../core/base/mode.ts';
-import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findLargestGroup } from '../../core/config/groups.ts';
 import type { LedgerEvent } from '../../core/events/events.ts';
 import type { Operation } from '../../core/operation/operation.ts';
@@ -92,7 +91,7 @@ export async function pageOutage(
     await publishPagerMessage(config, {
       incidentName,
       subject: completeSubject(formatSubject(name), lostServingRegion),
-      text: withSlashCommand([formatUnfinishedMovePage(name, since), ...lastLines].join('\n'), config.slack.command),
+      text: [formatUnfinishedMovePage(name, since), ...lastLines].join('\n'),
     });
   else await sendOutagePage(target, incidentName, { ...newestChange.data, since }, lastLines, lostServingRegion);
 
@@ -126,10 +125,7 @@ async function sendOutagePage(
   const start = hasOnlyWriteWarning(change) ? `Muster: test writes of ${name} fail` : formatSubject(name);
   const send = (...extraLines: readonly string[]): Promise<void> => {
     const armedWarning = app.armed && formatArmedPageWarning(armedFactsByApp.get(name));
-    const text = withSlashCommand(
-      [formatOutagePagerText(name, change, app, armedWarning), ...extraLines, ...lastLines].join('\n'),
-      config.slack.command,
-    );
+    const text = [formatOutagePagerText(name, change, app, armedWarning), ...extraLines, ...lastLines].join('\n');
     return publishPagerMessage(config, { incidentName, subject: completeSubject(start, lostRegion, group), text });
   };
 

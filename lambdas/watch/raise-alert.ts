@@ -1,6 +1,5 @@
 import { withManualAdvice } from '../../core/base/manual-advice.ts';
 import { listApprovers } from '../../core/base/people.ts';
-import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { formatMention } from '../../core/reminders/reminder-message.ts';
 import { withPageFailure } from '../../core/slack/messages/page-failure.ts';
 import { formatOnCallMention } from '../../core/slack/messages/state.ts';
@@ -89,9 +88,6 @@ async function sendPage({ config, name }: WatchTarget, alert: AlertText, since: 
   await publishPagerMessage(config, {
     incidentName: `${alert.name}-${name}-${since}`,
     subject: `Muster: ${alert.headline}`,
-    text: withSlashCommand(
-      `${alert.headline}. ${alert.body}\nIn a terminal: npx --no-install muster status ${name}`,
-      config.slack.command,
-    ),
+    text: `${alert.headline}. ${alert.body}\nIn a terminal: npx --no-install muster status ${name}`,
   });
 }

@@ -25,6 +25,13 @@ test.each(['simulator', 'sandbox'])('no two folders of %s import each other, dir
   expect(circles(graph)).toEqual([]);
 });
 
+test('no two folders of cli import each other, directly or through others', () => {
+  // The files at the root are left out: some start the folders' commands, and the others serve all folders.
+  const graph = graphOf(code, (path) => /^cli\/[^/]+(?=\/)/.exec(path)?.[0]);
+  expect(graph.size).toBeGreaterThan(3);
+  expect(circles(graph)).toEqual([]);
+});
+
 describe('the detector of import cycles', () => {
   const source = (path: string, ...names: string[]): Source => ({
     path,

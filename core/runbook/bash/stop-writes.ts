@@ -1,8 +1,8 @@
+import { ALIAS_TTL_S } from '../../aws/alias.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getTrafficTtl_s } from '../../base/config/traffic-zone.ts';
 import { bash, formatShellAssignments } from '../../base/shell.ts';
 import { listGuardedTables, listSingleWriterTables } from '../../data/stores.ts';
-import { ALIAS_TTL_S } from '../../operation/dns-caches.ts';
 import { awaitsDrain } from '../../plan/one-writer.ts';
 
 const NO_STOP_BASH = ['plan_stop', 'stop_writes', 'restore_idle'].map((name) => `${name}() { :; }`).join('\n');
@@ -140,7 +140,7 @@ restore_idle() {
     log "$FROM STAYS STOPPED, because users may still reach it. $again"
   else
     cache_s=$(estimate_cache_s)
-    log "waits $cache_s s: then no old answer leads to $FROM, and it gets its idle capacity"
+    log "waits $cache_s s: then no cached answer points to $FROM, and it gets its idle capacity"
     sleep "$cache_s"
     each_from_service start_idle_service || log "$FROM STAYS STOPPED at least in part. $again"
     each_from_service finish_start

@@ -1,4 +1,4 @@
-import { listNeededTypes, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
+import { ALIAS_TTL_S, listNeededTypes, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
 import { isSameRecordSet, withRecordTarget } from '../../aws/record-moves.ts';
 import {
   formatRecordSet,
@@ -11,9 +11,6 @@ import type { RecordSetProblem } from '../record-set-problems.ts';
 import type { TrafficOf } from '../rules.ts';
 
 export type StopTraffic = TrafficOf<'stop'>;
-
-/** The TTL of an alias to a load balancer or an API, which no one can change. */
-const ALIAS_TTL_S = 60;
 
 /**
  * Returns the failover pairs that the strategy `stop` needs: one for each name and type of address. SECONDARY has no

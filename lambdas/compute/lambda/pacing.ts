@@ -1,5 +1,6 @@
 import { NO_TURN_CODE } from '../../../core/base/observed.ts';
 import type { ClientOptions } from '../../base/clients.ts';
+import { CallSchedule } from '../../base/rate-limiter.ts';
 import { sleep } from '../../base/wait-budget.ts';
 
 /**
@@ -23,7 +24,7 @@ interface Waiter {
 }
 
 /** By account and region. */
-const nextCallAt_ms = new Map<string, number>();
+const schedule = new CallSchedule();
 const waitersByQuota = new Map<string, readonly Waiter[]>();
 /** By purpose and service. */
 const lastTurnAt_ms = new Map<string, number>();
@@ -66,8 +67,8 @@ export async function takeServiceTurn(
 
   while (Date.now() < waiter.until_ms) {
     const ahead = listWaiters(quotaKey).indexOf(waiter);
-    const queued_ms = (nextCallAt_ms.get(quotaKey) ?? 0) - Date.now();
-    if (ahead === 0 && queued_ms <= 0) {
+    const queued_ms = schedule.getWait_ms(quotaKey);
+    if (ahead === 0 && queued_ms === 0) {
       waitersByQuota.set(quotaKey, listWaiters(quotaKey).slice(1));
       lastTurnAt_ms.set(turnKey, Date.now());
       return true;
@@ -79,13 +80,12 @@ export async function takeServiceTurn(
 }
 
 export async function waitForTurn(quotaKey: string): Promise<void> {
-  const now_ms = Date.now();
-  const callAt_ms = Math.max(now_ms, nextCallAt_ms.get(quotaKey) ?? 0);
-  if (deadline_ms !== undefined && callAt_ms > deadline_ms) throw createQuotaError();
+  const queued_ms = schedule.getWait_ms(quotaKey);
+  if (deadline_ms !== undefined && Date.now() + queued_ms > deadline_ms) throw createQuotaError();
 
-  const isShared = callAt_ms - now_ms > MAX_PENDING_CALLS * CALL_INTERVAL_MS.alone || listWaiters(quotaKey).length > 0;
-  nextCallAt_ms.set(quotaKey, callAt_ms + CALL_INTERVAL_MS[isShared ? 'shared' : 'alone']);
-  if (callAt_ms > now_ms) await sleep(callAt_ms - now_ms);
+  const isShared = queued_ms > MAX_PENDING_CALLS * CALL_INTERVAL_MS.alone || listWaiters(quotaKey).length > 0;
+  const wait_ms = schedule.reserve(quotaKey, CALL_INTERVAL_MS[isShared ? 'shared' : 'alone']);
+  if (wait_ms > 0) await sleep(wait_ms);
 }
 
 /** Calls Lambda for each function in order, within its rate limit. Begins no call after a failure, or once `isDone`. */

@@ -1,5 +1,4 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { hasArmedApplication } from '../../../core/operation/armed.ts';
 import { formatUnattendedPage, listUnattendedWaitKeys } from '../../../core/watch/armed/page.ts';
 import { publishPagerMessage } from '../../aws/pager.ts';
@@ -32,7 +31,7 @@ export async function pageIfArmedPromoteWaits(
       const incidentName = `${id}-waits-${earlierPages.length + 1}`;
       const page = { incidentName, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
       const hadFailed = findLastArmedPage(records)?.type === 'armed-page-failed';
-      const sent = await tryCall(publishPagerMessage(config, withSlashCommand(page, config.slack.command)));
+      const sent = await tryCall(publishPagerMessage(config, page));
       if (sent.ok === hadFailed) changedIds.push(id);
       if (!sent.ok) {
         const data = { error: sent.failure.text };

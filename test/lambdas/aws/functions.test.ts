@@ -8,7 +8,7 @@ import {
 import { invokeRedraw } from '../../../lambdas/aws/functions.ts';
 import { publishPagerMessage } from '../../../lambdas/aws/pager.ts';
 import { invokeApprove } from '../../../lambdas/slack/functions.ts';
-import { OPERATION_ID } from '../../core/fixture.ts';
+import { buildTestConfig, OPERATION_ID } from '../../core/fixture.ts';
 import { clientError, type FakeAwsAnswer, fakeAws, listInputs, SILENT, serverError, timeoutError } from '../aws.ts';
 import { ENVIRONMENT } from '../memory-ledger.ts';
 
@@ -153,6 +153,7 @@ test('invokes the notify function asynchronously to refresh a Slack message', as
 
 describe('publishPagerMessage', () => {
   const TOPIC = 'arn:aws:sns:eu-west-1:1:pages';
+  const config = { paging: { topicArn: TOPIC }, slack: { ...buildTestConfig().slack, command: '/dr-staging' } };
   const page = {
     incidentName: OPERATION_ID,
     subject: 'approval needed',
@@ -160,11 +161,16 @@ describe('publishPagerMessage', () => {
   };
   const sent = async (change: object = {}) => {
     const calls = fakeAws({ Publish: {} });
-    await publishPagerMessage({ paging: { topicArn: TOPIC } }, { ...page, ...change });
+    await publishPagerMessage(config, { ...page, ...change });
     const { Subject, Message, ...rest } = calls[0]?.input ?? {};
     const texts = JSON.parse(String(Message)) as Record<string, string>;
     return { region: calls[0]?.region, subject: String(Subject), texts, rest };
   };
+
+  test('names the team’s own slash command in the subject and the text', async () => {
+    const { subject, texts } = await sent({ subject: 'type /dr status', text: 'Type /dr promote shop.' });
+    expect([subject, texts['default']]).toEqual(['ALARM: type /dr-staging status', 'Type /dr-staging promote shop.']);
+  });
   test('publishes in the topic’s region with a subject that SNS accepts', async () => {
     const { region, subject, rest } = await sent({ subject: `Café “shop” ${'x'.repeat(200)}` });
     expect([region, rest]).toEqual(['eu-west-1', { TopicArn: TOPIC, MessageStructure: 'json' }]);
@@ -192,6 +198,6 @@ describe('publishPagerMessage', () => {
   });
   test('throws when SNS rejects the pager message', async () => {
     fakeAws({ Publish: clientError('NotFound') });
-    await expect(publishPagerMessage({ paging: { topicArn: TOPIC } }, page)).rejects.toThrow('NotFound');
+    await expect(publishPagerMessage(config, page)).rejects.toThrow('NotFound');
   });
 });
