@@ -58,7 +58,7 @@ export async function handler(event) {
       lagging = await listLagging();
     }
     return lagging.length === 0
-      ? { status: 'done', detail: `${RECORD} leads to ${target}` }
+      ? { status: 'done', detail: `${RECORD} points to ${target}` }
       : { status: 'again', detail: `${RECORD} is changed, and these do not say so yet: ${lagging.join(', ')}` };
   } catch (error) {
     // A refusal needs a person. A busy server or a lost connection may pass.

@@ -88,7 +88,7 @@ export function preferAccelerators(
       .flatMap(({ traffic: { record, additionalNames } }) =>
         record.kind === 'known' ? [record.value, ...additionalNames] : [],
       );
-    const note = `the records of ${formatNameList(names)} lead to the same load balancer past the accelerator, and are not moved`;
+    const note = `the records of ${formatNameList(names)} point to the same load balancer past the accelerator, and are not moved`;
     return names.length === 0 ? app : { ...app, notes: [...app.notes, note] };
   });
   return [...withNotes, ...recordApps.filter((other) => !acceleratorApps.some((app) => isBehind(app, other)))];
@@ -111,7 +111,7 @@ export function renderAcceleratorTraffic(
     ...(dependentNames.length === 0
       ? []
       : [
-          `      # These lead to the accelerator too, and so follow it: ${collapseWhitespace(formatNameList(dependentNames))}`,
+          `      # These point to the accelerator too, and so follow it: ${collapseWhitespace(formatNameList(dependentNames))}`,
         ]),
     '      endpointGroups:',
     ...SIDES.map((side) => `        ${side}: ${toYamlScalar(groups[side])}`),

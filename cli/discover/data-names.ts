@@ -30,6 +30,6 @@ export function listDataNameNotes(inventory: Inventory, switchedNames: readonly 
     const names = [...hosts].slice(1).filter((name) => !hasRegionCode(name, home.region));
     return names.length === 0
       ? []
-      : `Muster does not move ${formatNameList(names)}, which would lead the standby to home's ${kind} ${endpoint} after a promote: ${ZONE_PER_REGION_ADVICE}. Or let a switch move the name (docs/guides/drivers.md#switches)`;
+      : `Muster does not move ${formatNameList(names)}, which would send the standby to home's ${kind} ${endpoint} after a promote: ${ZONE_PER_REGION_ADVICE}. Or let a switch move the name (docs/guides/drivers.md#switches)`;
   });
 }

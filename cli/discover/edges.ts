@@ -68,7 +68,7 @@ export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<stri
       const subject =
         names.length === 0
           ? `${service} ${edge.host} receives users`
-          : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
+          : `${formatNameList(names)} ${names.length === 1 ? 'points' : 'point'} to ${service} (${edge.host})`;
       if (edge.kind === 'accelerator')
         return `${subject}, and ${edge.endpointGroups === undefined ? 'its endpoint groups were not read' : 'no listener of it was seen with an endpoint group in both regions'}. With a group in each, write traffic.strategy: accelerator (docs/start/traffic.md#the-traffic-strategy-accelerator). With another strategy, a promote would replace the accelerator's alias by a load balancer`;
       return `${subject}${formatOriginAdvice(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;

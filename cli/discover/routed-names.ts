@@ -110,7 +110,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     hasSeveralSets: mainSet.setIdentifier !== undefined,
     notes: [
       ...(isServedByStandby
-        ? [`${mainSet.name} leads to ${inventory.standby.region} now: is ${inventory.home.region} really home?`]
+        ? [`${mainSet.name} points to ${inventory.standby.region} now: is ${inventory.home.region} really home?`]
         : []),
       ...notes,
       ...(routing === undefined
@@ -120,7 +120,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
         : []),
       ...unmovedHomeSets.map(
         ({ name, target }) =>
-          `${name} also leads to ${inventory.home.region} through ${target}: a promote leaves that set as it is, so remove it or give it no users`,
+          `${name} also points to ${inventory.home.region} through ${target}: a promote leaves that set as it is, so remove it or give it no users`,
       ),
     ],
   };
@@ -135,7 +135,7 @@ function listRecordStrategyNotes(mainSet: AliasOrCname, { healthChecks, home }: 
   }
   return mainSet.setIdentifier === undefined
     ? []
-    : [`${mainSet.name} has several record sets: a promote changes those that lead to ${home.region}`];
+    : [`${mainSet.name} has several record sets: a promote changes those that point to ${home.region}`];
 }
 
 /** Returns a record's target with its hosted zone id. A CNAME has no such id, so it is looked up in the inventory. */

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 5_000;
 export async function checkReceiverRoute(url: string, { region }: DeploymentTarget): Promise<DoctorFinding> {
   const skip = (why: string): DoctorFinding =>
     skipped(AREA, {
-      what: `not checked: whether ${url} leads to the receiver (${why})`,
+      what: `not checked: whether ${url} reaches the receiver (${why})`,
       means: 'a missing route shows only in the next self-test',
       todo: 'run npx --no-install muster doctor from a network that reaches it',
     });

@@ -22,7 +22,7 @@ export async function checkHomeRunbooks(
 ): Promise<readonly DoctorFinding[]> {
   const bucket = getRunbookBucketName(account, home);
   const applications = Object.entries(config.applications).flatMap(([name, app]) => (app.home === home ? [name] : []));
-  const means = `if ${region} is lost after a promote, only your own copy of the runbooks leads home`;
+  const means = `if ${region} is lost after a promote, only your own copy of the runbooks can move users home`;
   const copyCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedFunctionName('archive')} /dev/null`;
   const findings = await runAwsCheck({
     area: AREA,

@@ -68,7 +68,7 @@ export function planBlockRules(
     targetGroups.some((group) => ownTargetGroups.includes(group)),
   );
   if (ownRules.length === 0) {
-    const why = `listener ${listenerArn} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
+    const why = `listener ${listenerArn} forwards to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
     return toBlockedPlan(`${why}: name them in services[].home.targetGroupArn`);
   }
 
@@ -76,7 +76,7 @@ export function planBlockRules(
   if (mixedRule !== undefined) {
     const ownersText = formatOwners(mixedRule.targetGroups, neighbours);
     return toBlockedPlan(
-      `rule ${mixedRule.priority ?? 'default'} of listener ${listenerArn} leads to ${ownersText} too: split it`,
+      `rule ${mixedRule.priority ?? 'default'} of listener ${listenerArn} forwards to ${ownersText} too: split it`,
     );
   }
 

@@ -98,7 +98,7 @@ export const STEP_RULES = {
   'lift-fence': {
     ...DEFAULT_RULES,
     title: 'Open the load balancer',
-    noSkipReason: 'users would be led to a region that answers them with 503',
+    noSkipReason: 'users would be sent to a region that answers them with 503',
   },
   'own-capacity': { ...DEFAULT_RULES, title: 'Own step: capacity', ownStepPoint: 'capacity', isRolledBack: true },
   'own-ready': { ...DEFAULT_RULES, title: 'Own step: ready', ownStepPoint: 'ready' },

@@ -69,13 +69,13 @@ function listObstacles(app: ApplicationConfig): readonly KeyProblem[] {
       armed !== undefined,
       ['armed'],
       armed,
-      'remove it: resolvers lead to the standby every day, so they are no witness that home is lost',
+      'remove it: resolvers point to the standby every day, so they are no witness that home is lost',
     ),
     ...reject(
       listener !== undefined,
       ['listener'],
       listener,
-      "remove it: the standby's listener must always lead to the application",
+      "remove it: the standby's listener must always forward to the application",
     ),
     ...reject(servesBothFix !== null, ['database', 'kind'], database.kind, servesBothFix ?? ''),
     ...data.flatMap((store, index) =>

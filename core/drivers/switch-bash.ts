@@ -68,7 +68,7 @@ observe_function_switch() {
   SETTLE_S=0
   call_switch_function "$OBSERVE_FUNCTION" "$OBSERVE_EVENT" || return 1
   if [[ $SWITCH_ANSWER == *'"leadsTo":[]'* && $SWITCH_ANSWER == *'"problems":["'* ]]; then
-    die "The switch is not the one that muster.yaml describes, so it is not overwritten. Lead it to $TO by hand. $PROGRESS"
+    die "The switch is not the one that muster.yaml describes, so it is not overwritten. Point it to $TO by hand. $PROGRESS"
   fi
   if [[ $SWITCH_ANSWER =~ $settle ]]; then SETTLE_S=$\{BASH_REMATCH[1]}; fi
   [[ $SWITCH_ANSWER == *"\"leadsTo\":[\"$TO\"]"* ]]
@@ -85,7 +85,7 @@ observe_name_switch() {
     --query "ResourceRecordSets[?Name=='$NAME_RECORD.']|[0].[Type,TTL,ResourceRecords[0].Value,SetIdentifier]") || return 1
   read -r type NAME_TTL_S value policy <<<"$(echo "$found" | grep -v '^None$')"
   value=$(echo "$\{value%.}" | tr '[:upper:]' '[:lower:]')
-  PROGRESS="$NAME_RECORD leads to $value"
+  PROGRESS="$NAME_RECORD points to $value"
   case "$type $policy $value" in
     "CNAME None $NAME_TO") SETTLE_S=$((NAME_TTL_S + 60)) ;;
     "CNAME None $NAME_FROM") return 1 ;;

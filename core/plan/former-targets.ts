@@ -21,8 +21,8 @@ export function listFormerTargetWarnings(
   const dropped = foreignSets.filter((set) => !restored.includes(set));
   return [
     dropped.length > 0 &&
-      `This failback sends users to ${home}, not back to ${formatEach(dropped, 'target')}. Before the promote, ${formatEach(dropped, 'name')} led there. If you still need that, change it in Route 53 after the failback.`,
+      `This failback sends users to ${home}, not back to ${formatEach(dropped, 'target')}. Before the promote, ${formatEach(dropped, 'name')} pointed there. If you still need that, change it in Route 53 after the failback.`,
     restored.length > 0 &&
-      `This failback sends users back to ${formatEach(restored, 'target')}, which muster.yaml does not name. Before the promote, ${formatEach(restored, 'name')} led there. If that is a maintenance page, change it in Route 53 once the traffic has moved.`,
+      `This failback sends users back to ${formatEach(restored, 'target')}, which muster.yaml does not name. Before the promote, ${formatEach(restored, 'name')} pointed there. If that is a maintenance page, change it in Route 53 once the traffic has moved.`,
   ].filter((warning) => warning !== false);
 }

@@ -30,7 +30,7 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
   if (!hasZone(traffic) || recordSets === undefined)
     return [{ check, state: 'out-of-reach', what: 'the address that users get' }];
   if (!recordSets.known) {
-    const what = lacksZoneRole(recordSets) ? `DNS, because ${recordSets.why}` : 'that the DNS records lead home';
+    const what = lacksZoneRole(recordSets) ? `DNS, because ${recordSets.why}` : 'that the DNS records point to home';
     return [{ check, state: 'unanswered', what }];
   }
   const dead = findDeadAddress(traffic, recordSets.value);
@@ -38,7 +38,7 @@ function listRecordFindings({ traffic }: ApplicationConfig, { recordSets }: Topo
   const targets = [...new Set(foreignSets.map(formatRecordTarget))].join('; ');
   const others = [
     findMissingRecordProblem(getMainEntrance(traffic), recordSets.value) ?? [],
-    targets === '' ? [] : `a record set leads to neither region’s address: ${targets}`,
+    targets === '' ? [] : `a record set points to neither region’s address: ${targets}`,
   ]
     .flat()
     .map((what) => ({ what, fix: 'compare the records with traffic in muster.yaml' }));

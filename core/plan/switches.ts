@@ -10,7 +10,7 @@ type HasDatabasePlan = { readonly database: DatabasePlanOrNone };
 
 /** Returns how a `switches` entry could let the target region's tasks write to the old writer, or null if none could. */
 export const findSwitchWriteRisk = (app: ApplicationConfig): string | null =>
-  hasDatabase(app) && hasSwitches(app) ? 'a switch leads to the old writer until it has moved' : null;
+  hasDatabase(app) && hasSwitches(app) ? 'a switch points to the old writer until it has moved' : null;
 
 /**
  * Returns whether the target's tasks may hold connections to a database that stays writable after the move. Changing a

@@ -23,7 +23,7 @@ export function findSignOfAppAtHome(
   if (isRegionLost(placement, from)) return null;
   const writerRegion = getWriterRegion(placement);
   if (writerRegion === undefined) {
-    if (listPossibleUserRegions(placement).join() === from) return `users are led to ${from}`;
+    if (listPossibleUserRegions(placement).join() === from) return `users are sent to ${from}`;
     if (!hasReachedGoal(operation, 'switch-traffic')) return `${from} answers`;
     return listPossibleUserRegions(placement).includes(from) ? undefined : null;
   }

@@ -45,7 +45,7 @@ export function checkRestart(move: Operation, placement: Placement): GuardRefusa
   const mayUsersStay = isSeenThere || listEntrancesLeft(move).length > 0;
 
   if (mayUsersStay && !hasTargetFailed(move, placement))
-    return { code: 'users-there', says: `some users may still be led to ${from}` };
+    return { code: 'users-there', says: `some users may still be sent to ${from}` };
   return checkSkippedSwitch(move, placement);
 }
 

@@ -134,7 +134,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       .slice(1)
       .flatMap((one) =>
         listRecordNames(one.traffic).map(
-          (name) => `\`${getHostToResolve(one, name)}\` leads to \`${one.traffic.standby.target}\`.`,
+          (name) => `\`${getHostToResolve(one, name)}\` points to \`${one.traffic.standby.target}\`.`,
         ),
       );
     return {

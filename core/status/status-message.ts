@@ -221,7 +221,7 @@ function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly 
   const further = entrances?.further ?? [];
   const names = traffic.names.filter((name) => !further.some((one) => one.name === name));
   const furtherTexts = further.map(
-    ({ name, regions }) => `${name} leads to ${regions.join(' and ') || 'no known region'}`,
+    ({ name, regions }) => `${name} points to ${regions.join(' and ') || 'no known region'}`,
   );
   const labelByDestination: Readonly<Record<string, string>> = {
     [home.region]: 'home',
@@ -234,7 +234,7 @@ function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly 
       ? `unknown: ${quoteText(routing.why ?? '')}`
       : `${routing.to === 'both' || routing.to === 'neither' ? `${routing.to.toUpperCase()} region${routing.to === 'both' ? 's' : ''}` : routing.to}${destinationLabel === undefined ? '' : ` (${destinationLabel})`}: ${formatList(addresses, 6) || 'no addresses'}`;
   return [
-    `• *Traffic:* ${formatList(names, 4)} leads to ${destinationText}.`,
+    `• *Traffic:* ${formatList(names, 4)} points to ${destinationText}.`,
     ...(further.length === 0 ? [] : [`• *Further entrances:* ${formatList(furtherTexts, 8)}.`]),
     ...(answers.length === 0 ? [] : [`• *DNS:* ${formatDnsAnswers(answers).slice(0, 8).join('; ')}.`]),
   ];
@@ -269,7 +269,7 @@ function formatHealthCheck({ healthCheck }: ApplicationStatus): readonly string[
   const checkersText =
     checkersSeeingFlag === null || checkerCount === null
       ? 'what its checkers see is unknown'
-      : `${checkersSeeingFlag} of ${checkerCount} checkers see the flag that leads users to the standby`;
+      : `${checkersSeeingFlag} of ${checkerCount} checkers see the flag that sends users to the standby`;
   return [
     `• *Health check:* ${isPinned ? 'PINNED: users stay in the standby' : 'not pinned: it follows the flag'}; ${checkersText}.`,
   ];

@@ -13,7 +13,7 @@ export const toSwitchStatuses = (switches: NonNullable<Placement['switches']>): 
 export function formatSwitches({ switches }: Pick<ApplicationStatus, 'switches'>): readonly string[] {
   const texts = (switches ?? []).map(
     ({ name, leadsTo, why }) =>
-      `${name} ${leadsTo === null ? 'unknown' : `leads to ${formatLeadsTo({ leadsTo })}`}${why === null ? '' : ` (${quoteText(why, 100)})`}`,
+      `${name} ${leadsTo === null ? 'unknown' : `points to ${formatLeadsTo({ leadsTo })}`}${why === null ? '' : ` (${quoteText(why, 100)})`}`,
   );
   return texts.length === 0 ? [] : [`• *Switches:* ${texts.join('; ')}.`];
 }

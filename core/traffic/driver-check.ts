@@ -29,7 +29,7 @@ export function evaluateTrafficSwitch(
   const failure = leadsTo.length > 1 ? failOneRegionTables(app, 'the traffic switch', formatFix(side)) : undefined;
   if (failure !== undefined) return [...outcomes, addPlace({ side }, failure)];
 
-  const what = `the traffic switch leads to ${formatLeadsTo(observation)}, and users belong in ${app[side]} alone`;
+  const what = `the traffic switch points to ${formatLeadsTo(observation)}, and users belong in ${app[side]} alone`;
   return [
     ...outcomes,
     addPlace(

@@ -71,7 +71,7 @@ function formatProbeFix(context: CheckContext, id: string, guarded: readonly Gua
   const { app } = context;
   const [first, second] = guarded;
   if (first === undefined)
-    return 'point it at a host that always leads to the one region or page that it is meant to check. For API Gateway, that is the stage’s own URL';
+    return 'point it at a host that always reaches the one region or page that it is meant to check. For API Gateway, that is the stage’s own URL';
   if (second !== undefined) {
     const hosts = guarded.map((one) => `in ${app[one.side]} it must probe ${formatHostToProbe(context, one)}`);
     return `give each region’s record sets their own health check: ${hosts.join(', and ')}. Wait until a new check passes before you attach it`;

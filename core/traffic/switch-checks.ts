@@ -116,6 +116,6 @@ export function toSwitchOutcomes(
   return [
     ...problems.map(toOutcome(fail)),
     ...warnings.map(toOutcome(warn)),
-    pass(`${subject} leads to ${formatLeadsTo(observation)}`),
+    pass(`${subject} points to ${formatLeadsTo(observation)}`),
   ];
 }

@@ -35,7 +35,7 @@ export function describeSetBack(placement: Placement, app: ApplicationConfig): s
   const hasWriteFailed = placement.write?.known === true && !placement.write.value.isAccepted;
   const findings = [
     ...(hasWriteFailed ? listStraySwitches(placement) : []).map(
-      ({ name }) => `The switch ${name} does not lead to ${standby}.`,
+      ({ name }) => `The switch ${name} does not point to ${standby}.`,
     ),
     ...stopped.map(({ name }) => `The service ${name} is scaled to 0 in ${standby}: its count was set back.`),
   ];
@@ -111,7 +111,7 @@ export function describeRecordSetBack(
   if (dns.known && dns.value.length > 1 && !hasTrafficPropagated(move, app, Date.parse(at))) return undefined;
   const { setBack, setBackTool } = findSetBackTool(placement, app, move);
   if (setBack === undefined) return undefined;
-  const says = `${setBack} ${formatStopAdvice(setBackTool)}. To lead users to ${app.standby} again: \`/dr promote ${application}\`.`;
+  const says = `${setBack} ${formatStopAdvice(setBackTool)}. To send users to ${app.standby} again: \`/dr promote ${application}\`.`;
   return { says, isToolKnown: setBackTool !== undefined };
 }
 

@@ -16,7 +16,7 @@ export function listTestWriteProbes(placement: Placement): readonly Probe[] {
     ...(placement.writeWarning === undefined ? [] : [toFailure('test write', placement.writeWarning)]),
     ...(write?.known === true ? [toFailure('test write', write.value.detail)] : []),
     ...listStraySwitches(placement).map((stray) =>
-      toFailure(`switch ${stray.name}`, `leads to ${formatLeadsTo(stray)}`),
+      toFailure(`switch ${stray.name}`, `points to ${formatLeadsTo(stray)}`),
     ),
   ];
 }

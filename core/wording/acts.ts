@@ -56,7 +56,7 @@ export function formatAct(act: Act): string {
     case 'shorten-drain':
       return `shorten the deregistration delay of ${act.targetGroup.split('/')[1]} in ${act.region} from ${act.before_s} s to ${act.delay_s} s`;
     case 'create-test-record':
-      return `lead ${act.name} to ${act.target}`;
+      return `point ${act.name} to ${act.target}`;
     case 'take-snapshot':
       return `take the snapshot ${act.snapshot} of ${act.cluster}`;
     case 'copy-snapshot':

@@ -8,8 +8,6 @@ export function formatNote(note: Note): string {
   switch (note.kind) {
     case 'not-approved':
       return 'refused: the ledger does not show the quorum for this plan';
-    case 'proxy-waits':
-      return note.words;
     case 'approval-unproven':
       return note.says;
     case 'approvals-not-verified':
@@ -54,7 +52,7 @@ export function formatNote(note: Note): string {
     case 'pause-ended':
       return `${note.says ?? 'Muster tries again by itself'}, so the question is closed`;
     case 'switch-seen':
-      return `the switch ${note.name} ${note.isSet ? 'leads' : 'no longer leads'} to the new region`;
+      return `the switch ${note.name} ${note.isSet ? 'points' : 'no longer points'} to the new region`;
     case 'target-released':
       return note.unstopped.length === 0
         ? 'the switches have settled, so services that start now reach only the new database'
@@ -82,11 +80,11 @@ export function formatNote(note: Note): string {
     case 'drain-not-restored':
       return `Muster cannot restore a deregistration delay, so deployments may cut long requests. It keeps trying, or you can run the command below. AWS’s answer: ${note.says}`;
     case 'records-moved':
-      return 'the record sets lead to the standby now: users stay there even if home recovers';
+      return 'the record sets point to the standby now: users stay there even if home recovers';
     case 'entrance-refused':
       return `Route 53 refused to move ${note.entrance}, and the other names go on: ${note.says}`;
     case 'entrance-moved':
-      return `the record sets of ${note.entrance} no longer lead home`;
+      return `the record sets of ${note.entrance} no longer point to home`;
     case 'entrances-checked': {
       const names = [...note.failing, ...note.unconfirmed].join(', ');
       return names === '' ? 'the further entrances have followed' : `Muster still waits for ${names}`;
@@ -173,6 +171,7 @@ export function formatNote(note: Note): string {
     case 'users-returned':
     case 'removed-services':
     case 'provisioned-removed':
+    case 'proxy-waits':
     case 'rule-off':
     case 'late-loss':
       return note.words;

@@ -65,5 +65,5 @@ export async function findArmedObjection(
       homeAnswer: { verdict: homeSample.verdict, says: 'it answered the check before a try' },
     };
   const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby' && !traffic.value.hasSilentResolver;
-  return isRoutedToStandby ? undefined : { why: `not all resolvers lead to ${app.standby}` };
+  return isRoutedToStandby ? undefined : { why: `not all resolvers point to ${app.standby}` };
 }

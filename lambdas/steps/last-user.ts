@@ -55,7 +55,7 @@ async function observeNewDnsAnswer(app: ApplicationConfig, { operation }: StepCo
   const isNew = await withWaitBudget(startWaitBudget(2 * LOOKUP_TIMEOUT_MS), hasNewAnswer(app, lookup), false);
   if (!isNew) return [];
   const ttl_s = Math.max(0, ...(await lookup).map((answer) => answer.ttl_s ?? 0).filter(Number.isFinite));
-  return [{ kind: 'new-answer', entrance: record, ttl_s, words: `DNS leads ${record} to ${app.standby}` }];
+  return [{ kind: 'new-answer', entrance: record, ttl_s, words: `DNS points ${record} to ${app.standby}` }];
 }
 
 /** The name servers show the change first. If they answer with a CNAME, or not at all, the first resolver must do. */

@@ -109,7 +109,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
           ? createDialChange(move.configuredApp, observation.dials, move.dials, app.standby)
           : createSwitchChange(driver, TRAFFIC_SWITCH_NAME, observation, app);
       return isSetStillPending(progress.getTimeSinceChangeFrom_s(String(change.change.before)))
-        ? createWaitingState(`the traffic switch still leads to ${formatLeadsTo(observation)}`)
+        ? createWaitingState(`the traffic switch still points to ${formatLeadsTo(observation)}`)
         : createPendingSwitchState(change);
     },
 
@@ -129,7 +129,7 @@ export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfi
         const isStillShared = Boolean(move.dials?.[app.home]) && observation.leadsTo.length > 1;
         return isStillShared || leadsOnlyTo(observation, app.standby)
           ? undefined
-          : `the traffic switch leads to ${formatLeadsTo(observation)} again`;
+          : `the traffic switch points to ${formatLeadsTo(observation)} again`;
       },
     },
     pin: null,

@@ -30,7 +30,7 @@ export async function watchJobs(target: WatchTarget, watched: RecordedPlacement)
   if (news === undefined) return;
 
   const mentions = news.needsPeople ? listApprovers(config, name).map(({ id }) => `${formatMention(config, id)} `) : [];
-  const headline = formatBold(`DNS has led users of ${name} to ${app.standby}.`);
+  const headline = formatBold(`DNS has sent users of ${name} to ${app.standby}.`);
   const text = `${mentions.join('')}${headline} ${escapeEntities(news.text)}`;
   const isPosted = await tryPost(target, text, `${stream}/${news.through}`);
   if (isPosted)

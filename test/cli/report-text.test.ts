@@ -80,7 +80,7 @@ test('the report of a drill misses no approval, and has no empty heading', () =>
 test('the report says where each further entrance leads', () => {
   const entrances = [{ record: 'api.example.com', trafficRegion: 'us-east-1', dnsAnswer: ['192.0.2.9'] }];
   expect(formatRehearsalReport({ ...RESULT, world: { ...RESULT.world, entrances } })).toContain(
-    'entrance api.example.com leads to us-east-1 (192.0.2.9)',
+    'entrance api.example.com points to us-east-1 (192.0.2.9)',
   );
 });
 

@@ -23,7 +23,7 @@ describe.each([
 
   test('the script asks before scaling down if DNS does not point to the new region', () => {
     const { code, said, changes } = play(script, [action], '', ledElsewhere);
-    expect([code, said, changes]).toEqual([1, expect.stringContaining('is NOT SEEN to lead to'), []]);
+    expect([code, said, changes]).toEqual([1, expect.stringContaining('is NOT SEEN to point to'), []]);
     expect(play(script, [action], source, ledElsewhere).changes).toContain(`update-service ${source}`);
   });
 
@@ -34,7 +34,7 @@ describe.each([
     const traffic = { ...shop.traffic, names: [name, 'last.example.com'] };
     const answers = { ...moved, [`dig.${lagging}`]: '198.51.100.10' };
     const { said, changes } = play(script, [action], '', answers, { ...shop, traffic });
-    expect([said, changes]).toEqual([expect.stringContaining(`${lagging} is NOT SEEN to lead to`), []]);
+    expect([said, changes]).toEqual([expect.stringContaining(`${lagging} is NOT SEEN to point to`), []]);
   });
 });
 

@@ -69,7 +69,10 @@ describe.each([
 
   test('it fails if one name still has the old target', () => {
     const answers = { dig: toCname(newTarget), 'dig.www.example.com': toCname(oldTarget) };
-    expect(run(all, answers)).toMatchObject({ code: 1, said: expect.stringContaining('www.example.com must lead to') });
+    expect(run(all, answers)).toMatchObject({
+      code: 1,
+      said: expect.stringContaining('www.example.com must point to'),
+    });
   });
 
   test('it asks nothing about DNS once a CNAME or the header shows the change', () => {

@@ -161,7 +161,7 @@ describe('a planned move by script, with a table', () => {
     ['no answer', ';; connection timed out; no servers could be reached', 60],
   ])('home starts when the TTL that DNS gives has passed: %s', (_, records, wait_s) => {
     const dig = `case $1 in +noall) echo '${records}' ;; *) cat dig ;; esac`;
-    expect(promote({ ...STOPPED, 'dig.sh': dig }).said).toContain(`waits ${wait_s} s: then no old answer`);
+    expect(promote({ ...STOPPED, 'dig.sh': dig }).said).toContain(`waits ${wait_s} s: then no cached answer`);
   });
 
   test('a latency of 0 stops the script before any change, unless people accept the loss', () => {
@@ -190,7 +190,7 @@ describe('the scripts of a Lambda service', () => {
     ['switchover', 'shop', false],
   ])('a %s, while Lambda’s API fails in the standby', (method, typed, goesOn) => {
     const answers = { 'get-function-concurrency': 'None', 'get-function-concurrency.us-west-2': SILENT };
-    expect(play('promote-dr.sh', [method], typed, answers, app).said.includes('== Lead users')).toBe(goesOn);
+    expect(play('promote-dr.sh', [method], typed, answers, app).said.includes('== Send users')).toBe(goesOn);
   });
 
   test('a refusal for one function does not spare the others, and confirms no stop', () => {

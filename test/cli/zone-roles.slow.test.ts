@@ -75,5 +75,5 @@ test('doctor finds a name in the other account’s zone that a promote would lea
     },
   );
   const findings = await checkApplications(cli.config, '111122223333', true);
-  expect(findings.map(({ what }) => what)).toContainEqual(expect.stringContaining('old.example.com leads to'));
+  expect(findings.map(({ what }) => what)).toContainEqual(expect.stringContaining('old.example.com points to'));
 });

@@ -36,7 +36,7 @@ export function findFenceLiftByWriter(
 /** Why the fence of an application without a database ends. */
 export const createFenceLiftByTraffic = ({ from }: Operation['plan']): FenceLift => ({
   cause: 'users-led-back',
-  why: `users are led to ${from}, so the application must run there`,
+  why: `users are sent to ${from}, so the application must run there`,
   restores: true,
 });
 

@@ -26,7 +26,7 @@ export function findRouteToDatabase(placement: Placement, app: ApplicationConfig
     const observed = switches?.[candidate.name];
     return observed?.known === true && observed.value.leadsTo.includes(region);
   });
-  if (name !== undefined) return `The name ${name.record} leads to ${region}`;
+  if (name !== undefined) return `The name ${name.record} points to ${region}`;
   if (!dns.known || !dns.value.includes(region)) return undefined;
   const names = region === app.home ? listNamesLeftAtHome(placement, app.standby) : [];
   return `Users ${names.length === 0 ? '' : `of ${names.join(', ')} `}are sent to ${region}`;
@@ -86,7 +86,7 @@ export function describeTwoWriters(
     const command = `/dr ${holder === 'home' ? 'failback' : 'promote'} ${facts.application}`;
     const tools = new Set(controllers.flatMap(({ tool, region }) => (region === app[holder] ? [] : tool)));
     const toolsText = tools.size === 0 ? '' : ` (probably ${[...tools].join(' and ')})`;
-    const next = `The database in ${app[holder]} has the newest data. Delete nothing. Stop the tool or person that set this back${toolsText}. Then lead users there: \`${command}\`.`;
+    const next = `The database in ${app[holder]} has the newest data. Delete nothing. Stop the tool or person that set this back${toolsText}. Then send users there: \`${command}\`.`;
     return { says, next };
   }
   // A standby that was detached by accident does not count as a second writer while nothing uses it.

@@ -110,12 +110,12 @@ async function checkStandbySet(
     ? failArming(
         `latency ${name}`,
         'traffic.routing',
-        `${name} leads Muster to the standby even while home is healthy, ${NEVER}`,
+        `${name} sends Muster to the standby even while home is healthy, ${NEVER}`,
         FAILOVER_PAIR_FIX,
       )
     : warn(
         `by-location ${name}`,
-        `${name} routes by location. Muster moves it by itself only if it leads resolvers in ${app.standby} to home`,
+        `${name} routes by location. Muster moves it by itself only if it sends resolvers in ${app.standby} to home`,
         FAILOVER_PAIR_FIX,
       );
 }

@@ -92,7 +92,7 @@ async function checkName(
     return otherKind !== undefined && (otherKind === 'cache') === (kind === 'cache');
   };
   const report = (verdict: typeof fail, effect: string): CheckOutcome =>
-    verdict(`own-name ${name}`, `${name} leads to home’s ${kind} ${endpoint}${effect}`, ZONE_PER_REGION_ADVICE);
+    verdict(`own-name ${name}`, `${name} points to home’s ${kind} ${endpoint}${effect}`, ZONE_PER_REGION_ADVICE);
   if (usedHosts.includes(name))
     return targetsByName.get(name)?.some(isCounterpart)
       ? report(warn, ', or to the standby’s. Route 53 chooses, wherever the writer is')

@@ -111,7 +111,7 @@ async function checkHomeProxy(context: CheckContext, home: ProxyAddress): Promis
     return PASS;
   return warnOfHome(
     `no-target home ${home.name}`,
-    `the proxy ${home.name} in ${home.region} leads to no database`,
+    `the proxy ${home.name} in ${home.region} points to no database`,
     'a failback registers a rebuilt database, and a read replica only after its promotion. At any other time, register it under Proxies in the RDS console',
   );
 }
@@ -180,14 +180,14 @@ async function checkTargets(
       database !== undefined && (homeTargets.length === 0 || hasOwnDatabase(context, 'home', homeTargets));
 
     const id = `no-target ${name}`;
-    const what = `${label} leads to ${targets[0]?.RdsResourceId ?? 'no database'}`;
+    const what = `${label} points to ${targets[0]?.RdsResourceId ?? 'no database'}`;
     const fix = 'register a database as its target, under Proxies in the RDS console';
     if (!isForOwnDatabase) return targets.length > 0 ? PASS : fail(id, what, fix);
     if (targets.length > 0)
       return fail(
         id,
         `${what}, and not to ${database}`,
-        `give the standby’s ${formatCountNouns(context.app)} an endpoint that leads to ${database}. Proxies in the RDS console shows each one’s database`,
+        `give the standby’s ${formatCountNouns(context.app)} an endpoint that points to ${database}. Proxies in the RDS console shows each one’s database`,
       );
     if (getDatabaseRules(app).canProxyStandby)
       return fail(id, what, `aws rds register-db-proxy-targets ${proxyArgs} --db-cluster-identifiers ${database}`);

@@ -88,7 +88,7 @@ function reportNames(
     return {
       verdict: isStranded ? 'fail' : 'warn',
       id: `${getIdPrefix(zone.id)}${name}`,
-      what: `${subject} leads to ${label} in ${app.home}, and a promote does not move it${hasMore ? `, or ${heads.length - MAX_NAMES} more` : ''}`,
+      what: `${subject} points to ${label} in ${app.home}, and a promote does not move it${hasMore ? `, or ${heads.length - MAX_NAMES} more` : ''}`,
       fix: formatFix(app, survey, entry),
       leftBehind: {
         part: 'name',
@@ -115,7 +115,7 @@ function checkUnnamedBalancer(
   return {
     verdict: 'warn',
     id,
-    what: `${balancer.label} serves the application, and no name ${isDiscovered ? 'in this account' : 'of muster.yaml'} leads to it`,
+    what: `${balancer.label} serves the application, and no name ${isDiscovered ? 'in this account' : 'of muster.yaml'} points to it`,
     fix: `if it has users, ${action}: ${GUIDE}`,
     leftBehind: { part: 'load-balancer', name: balancer.LoadBalancerName },
   };

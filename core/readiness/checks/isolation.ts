@@ -103,7 +103,7 @@ async function checkGateways(context: CheckContext, subnets: readonly string[]):
   const what = `the isolated subnets have a route to ${list}, which a live drill does not block: it may pass although ${formatCountNouns(context.app)} need ${context.app.home}`;
   return list === ''
     ? PASS
-    : warn(`gateways ${list}`, what, `if that route leads to ${context.app.home}, block it yourself during the drill`);
+    : warn(`gateways ${list}`, what, `if that route reaches ${context.app.home}, block it yourself during the drill`);
 }
 
 /** Checks the quota of routes per table. FIS copies a subnet's route table, and adds routes for home's address ranges. */

@@ -59,7 +59,7 @@ const BALANCER_PROPERTIES: readonly Property<LoadBalancer>[] = [
     missing: 'fail',
     extra: 'warn',
     fix: () =>
-      'decide which scheme your users need. AWS cannot change a scheme, so create a load balancer in place of the wrong one, and name it in muster.yaml. Delete the old one only when nothing leads to it',
+      'decide which scheme your users need. AWS cannot change a scheme, so create a load balancer in place of the wrong one, and name it in muster.yaml. Delete the old one only when nothing points to it',
   },
   {
     id: 'ipv6',

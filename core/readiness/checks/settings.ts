@@ -62,14 +62,14 @@ export const targetPairCheck: ReadinessCheck = {
     });
     const [first] = served;
     if (first === undefined || standbyTarget === undefined)
-      return [markNotChecked(`whether both targets of ${traffic.record} lead to the same service`)];
+      return [markNotChecked(`whether both targets of ${traffic.record} forward to the same service`)];
     if (served.some(({ balancer }) => balancer.LoadBalancerArn === standbyTarget.LoadBalancerArn)) return [PASS];
     return [
       addPlace(
         { side: 'standby' },
         fail(
           `other-service ${traffic.standby.target}`,
-          `${traffic.record} reaches the service ${first.name} at home, but its standby target, ${standbyTarget.label}, does not lead to that service`,
+          `${traffic.record} reaches the service ${first.name} at home, but its standby target, ${standbyTarget.label}, does not forward to that service`,
           `write ${first.balancer.DNSName} in ${getEntranceKey(context)}.standby.target in muster.yaml, or correct the standby’s target group of ${first.name}`,
         ),
       ),
@@ -89,7 +89,7 @@ export const targetGroupsCheck: ReadinessCheck = {
 
 export const ipv6Check: ReadinessCheck = {
   ...ROUTING_CHECK,
-  why: 'A promote does not wait until they lead to the standby, and the stack Stop makes no pair for them.',
+  why: 'A promote does not wait until they point to the standby, and the stack Stop makes no pair for them.',
   run: async ({ app, appName, read, entranceKey = 'traffic' }) => {
     const aaaaRecords =
       !hasZone(app.traffic) || app.traffic.ipv6

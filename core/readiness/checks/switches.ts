@@ -73,7 +73,7 @@ function evaluateSwitch(
   // Doctor only warns of a `switches` entry that points to the standby. It does not read the ledger, so the application
   // may belong there.
   const report = isIntendedInStandby === undefined && leadsOnlyTo(observation, app.standby) ? warn : fail;
-  const what = `${subject} leads to ${formatLeadsTo(observation)}, and ${appName} belongs in ${app[side]}`;
+  const what = `${subject} points to ${formatLeadsTo(observation)}, and ${appName} belongs in ${app[side]}`;
   const fix = `if \`/dr status ${appName}\` shows the application and its writer in ${app[side]}, ${formatFix(side)}`;
   return [...outcomes, addPlace({ side }, report(`leads-to ${config.name} ${observation.leadsTo.join()}`, what, fix))];
 }
@@ -97,7 +97,7 @@ export const switchesNeedHomeCheck: ReadinessCheck = {
   run: async ({ app, isAudit, isDiscovered }) => {
     if (app.home !== ROUTE_53_REGION) return [];
     const repair =
-      'give each region a private zone in which that name leads to its own database (Hosted zones in the Route 53 console)';
+      'give each region a private zone in which that name points to its own database (Hosted zones in the Route 53 console)';
     const fix = isDiscovered
       ? repair
       : `${repair}, and remove the switch. Accelerated recovery is only for public zones. To accept the wait, name needs-home in readiness.leaveOut`;

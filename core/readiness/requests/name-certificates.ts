@@ -64,7 +64,7 @@ function describeGap(host: string, { from, to }: ListenerDirection, expiring: Ce
       id: formatMissingId(host, to),
       host,
       name: host,
-      what: `${place} has no valid certificate for ${host}, which leads to the application and has one in ${from.region}`,
+      what: `${place} has no valid certificate for ${host}, which points to the application and has one in ${from.region}`,
       fix: `request or import a certificate for ${host} in ${to.region} (ACM console), and add it to the listener`,
       command: `To add the certificate: aws elbv2 add-listener-certificates --region ${to.region} --listener-arn ${to.ListenerArn} --certificates CertificateArn=...`,
     };

@@ -65,8 +65,8 @@ is_entrance_healthy() {
   [ "$TURNED_AWAY" = yes ] && is_closed_to_caller && PROGRESS="NOT CHECKED: $HEALTH_URL turns this computer away. Try it from where users are"
 }
 verify_entrance() {
-  if ! can_probe; then log "NOT CHECKED: $ALL_NAMES must lead to $TO_TARGET" && return; fi
-  wait_for 420 "$RECORD" is_dns_switched || die "$LAGGING_HOST must lead to $TO_TARGET: $\{PROGRESS# }"
+  if ! can_probe; then log "NOT CHECKED: $ALL_NAMES must point to $TO_TARGET" && return; fi
+  wait_for 420 "$RECORD" is_dns_switched || die "$LAGGING_HOST must point to $TO_TARGET: $\{PROGRESS# }"
   [ "$HAS_HEALTH_URL" = yes ] || { log "NOT CHECKED: the health of $RECORD, which has no healthUrl" && return; }
   wait_for "$VERIFY_TIMEOUT_S" "$RECORD" is_entrance_healthy || die "$PROGRESS"
 }
@@ -79,7 +79,7 @@ verify_entrances() {
   FAILED_ENTRANCES=$\{FAILED_ENTRANCES:- a further entrance}
 }
 
-require_entrance_left() { is_dns_switched || die "$LAGGING_HOST is NOT SEEN to lead to $TO ($\{PROGRESS# })"; }
+require_entrance_left() { is_dns_switched || die "$LAGGING_HOST is NOT SEEN to point to $TO ($\{PROGRESS# })"; }
 # A fence prevents two writers, so it asks no question about a further entrance.
 confirm_entrances_left() {
   each_entrance in_entrance require_entrance_left || [ "$ACTION" = fence ] ||

@@ -34,7 +34,7 @@ switch_workers_on
 set_switches_before_users
 run_own_ready
 finish_move
-print_heading "Lead users to $TO"
+print_heading "Send users to $TO"
 route_home
 route_entrances route_home
 verify_traffic

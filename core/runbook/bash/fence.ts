@@ -28,7 +28,7 @@ close_listener() {
   [ -z "$rules" ] || return 0
   # The rule below blocks all requests, so skip a listener that may be shared. Only Muster can block one application.
   if [ "$group_count" -gt 1 ]; then
-    log "$1 leads to several target groups, perhaps of other applications: no user is turned away there"
+    log "$1 forwards to several target groups, perhaps of other applications: no user is turned away there"
     return 0
   fi
   with_short_timeout aws elbv2 create-rule --region "$HOME_REGION" --listener-arn "$1" --priority 1 \
@@ -55,7 +55,7 @@ are_workers_stopped() {
 require_source_unused() {
   local risk="what runs in $FROM may be what serves users."
   has_moved || die "$APP is not seen to run in $TO: $risk"
-  is_dns_switched || confirm "$LAGGING_HOST is NOT SEEN to lead to $TO ($\{PROGRESS# }): $risk
+  is_dns_switched || confirm "$LAGGING_HOST is NOT SEEN to point to $TO ($\{PROGRESS# }): $risk
 Go on only if you know that users are in $TO." "$FROM"
   confirm_entrances_left
 }

@@ -64,7 +64,7 @@ wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs
 set_switches_before_users
 run_own_ready
 finish_move
-print_heading "Lead users to $TO"
+print_heading "Send users to $TO"
 force_route_home
 route_entrances force_route_home
 verify_traffic

@@ -54,7 +54,7 @@ finish_promote() {
   set_switches_before_users
   run_own_ready
   finish_move
-  print_heading "Lead users to $TO"
+  print_heading "Send users to $TO"
   route_to_standby
   route_entrances route_to_standby
   verify_traffic

@@ -13,14 +13,14 @@ set_switch() {
     if wait_for 600 "the switch $SWITCH" "set_$\{SWITCH_KIND}_switch" && wait_for 600 "the switch $SWITCH" "observe_$\{SWITCH_KIND}_switch"; then
       LONGEST_SETTLE_S=$(max "$LONGEST_SETTLE_S" "$SETTLE_S")
     else
-      confirm "The switch $SWITCH DOES NOT LEAD to $TO: $PROGRESS. Set it by hand. Without it, $APP may go on using $FROM." "$SWITCH"
+      confirm "The switch $SWITCH DOES NOT POINT to $TO: $PROGRESS. Set it by hand. Without it, $APP may go on using $FROM." "$SWITCH"
       return 0
     fi
   fi
-  log "the switch $SWITCH leads to $TO"
+  log "the switch $SWITCH points to $TO"
 }
 set_switches() {
-  print_heading "Lead the switches to $TO"
+  print_heading "Set the switches to $TO"
   each_switch set_switch
   [ "$LONGEST_SETTLE_S" = 0 ] || log "waits $LONGEST_SETTLE_S s: then no old answer lives any more"
   sleep "$LONGEST_SETTLE_S"

@@ -102,7 +102,7 @@ is_at_target() {
   dig +short +time=3 +tries=1 "@$1" -x "$2" 2>/dev/null | grep -Fx "ec2-$\{2//./-}.$zone.amazonaws.com." >/dev/null
 }
 
-# Succeeds if at least one resolver answers for NAME_HOST, and all answers lead to $TO. The application's region header
+# Succeeds if at least one resolver answers for NAME_HOST, and all answers point to $TO. The application's region header
 # takes precedence, because the address of a CDN does not identify a region.
 is_host_switched() {
   local resolver answer
@@ -124,7 +124,7 @@ is_host_switched() {
 }
 find_lagging_host() { [ -n "$LAGGING_HOST" ] || is_host_switched || LAGGING_HOST=$NAME_HOST; }
 
-# Succeeds if all hosts lead to $TO. Sets LAGGING_HOST to the first that does not, and ADDRESS to the address of HOST.
+# Succeeds if all hosts point to $TO. Sets LAGGING_HOST to the first that does not, and ADDRESS to the address of HOST.
 is_dns_switched() {
   ADDRESS='' LAGGING_HOST=''
   each_host find_lagging_host
@@ -166,9 +166,9 @@ is_verified() {
   [ "$LAST_CHECK" != routing ] && [ "$TURNED_AWAY" = yes ] || return 1
   if [ "$LAST_CHECK" = health ]; then
     is_closed_to_caller && are_user_services_up || return 1
-    local leads="leads to $TO, and "
-    are_users_seen || leads=''
-    PROGRESS="NOT CHECKED: the health endpoint and a write. $HEALTH_HOST $\{leads}turns this computer away ($HTTP_STATUS). Try it now from where users are"
+    local points="points to $TO, and "
+    are_users_seen || points=''
+    PROGRESS="NOT CHECKED: the health endpoint and a write. $HEALTH_HOST $\{points}turns this computer away ($HTTP_STATUS). Try it now from where users are"
   else
     [ -n "$HEADERS_SECRET" ] && [ -z "$SECRET_HEADERS" ] || return 1
     PROGRESS="the health endpoint passes. NOT CHECKED: a write, which needs the secret $HEADERS_SECRET. Try one yourself"
@@ -209,12 +209,12 @@ is_source_serving() {
 
 verify_traffic() {
   if can_probe; then
-    wait_for 900 "resolvers" is_dns_switched || die "After 15 minutes users are still led elsewhere: $PROGRESS. $LAGGING_HOST must lead to $TO_TARGET."
+    wait_for 900 "resolvers" is_dns_switched || die "After 15 minutes users are still sent elsewhere: $PROGRESS. $LAGGING_HOST must point to $TO_TARGET."
     wait_for "$VERIFY_TIMEOUT_S" "the application" is_verified && return
     are_users_seen || die "Users are not served well, and are NOT SEEN to reach $TO: $PROGRESS. Check that the target of $ALL_NAMES is $TO_TARGET, then the application’s own log."
     die "Users arrive in $TO and are not served well: $PROGRESS. Look at the application’s own log."
   else
-    log "dig or curl is not installed here. Open $HEALTH_URL in a browser; $ALL_NAMES must lead to $TO_TARGET"
+    log "dig or curl is not installed here. Open $HEALTH_URL in a browser; $ALL_NAMES must point to $TO_TARGET"
   fi
 }
 `;

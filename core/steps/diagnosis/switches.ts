@@ -20,7 +20,7 @@ export function findStuckNameFailure({ at, lostRegion, writer }: UsersObserved, 
   if ([state?.acts[0]?.at, seenSetAt, state?.endedAt, ended?.at].some((time) => time !== undefined && time <= at))
     return undefined;
   const hostName = findDatabaseNameSwitch(getApprovedApp(move) ?? {})?.record;
-  return hostName && `${hostName} still leads to ${plan.from}, which does not answer`;
+  return hostName && `${hostName} still points to ${plan.from}, which does not answer`;
 }
 
 /**

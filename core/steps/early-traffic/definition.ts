@@ -30,7 +30,7 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
   ...STEP_DEFAULTS,
   ...STEP_RULES['early-traffic'],
   id: 'early-traffic',
-  comment: 'Leads users to the new region while AWS moves the writer, and back if that fails.',
+  comment: 'Sends users to the new region while AWS moves the writer, and back if that fails.',
   side: 'to',
   permissions: ['read-global-cluster', 'read-lag', 'route-early', 'read-listener', 'read-lock'],
   dataSchema: v.object({ led: v.boolean() }),

@@ -15,7 +15,7 @@ export const switchListener: StepDefinition<'switch-listener'> = {
   permissions: ['switch-listener'],
   sharedResources: {
     kinds: ['load balancer'],
-    effect: 'nothing changes if a listener rule of its own leads its users',
+    effect: 'nothing changes if a listener rule of its own routes its users',
   },
   describe: (plan, app) =>
     app.listener === undefined

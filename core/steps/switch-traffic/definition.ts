@@ -13,7 +13,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
   ...STEP_DEFAULTS,
   ...STEP_RULES['switch-traffic'],
   id: 'switch-traffic',
-  comment: 'Leads users to the region that takes over.',
+  comment: 'Sends users to the region that takes over.',
   side: 'to',
   permissions: ['switch-traffic', 'read-global-cluster', 'read-lock', 'poll-fence'],
   getTypicalDuration_s: () => [30, 120],

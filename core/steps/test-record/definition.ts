@@ -13,7 +13,7 @@ export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['test-record'],
   id: 'test-record',
-  comment: 'Makes a record of its own that leads to the standby, and waits until resolvers answer it.',
+  comment: 'Makes a record of its own that points to the standby, and waits until resolvers answer it.',
   permissions: ['read-records', 'make-test-record'],
   describe: (plan, { drill, traffic }) =>
     !hasZone(traffic)

@@ -76,7 +76,7 @@ force_route_home() {
     await_endpoint
   else
     DIALS_LEFT=yes
-    log "THE TRAFFIC DIALS ARE NOT TURNED: only $FROM serves that API. Global Accelerator leads users to $TO while $FROM is unhealthy."
+    log "THE TRAFFIC DIALS ARE NOT TURNED: only $FROM serves that API. Global Accelerator sends users to $TO while $FROM is unhealthy."
     log "As soon as $FROM answers, turn them, or users return there: bash $SCRIPT failover"
   fi
 }

@@ -44,7 +44,7 @@ set_controls() {
 # AWS answers a conflict with another change with "try again".
 route_to_standby() {
   wait_for 45 "the routing controls" set_controls || die "No endpoint of the cluster set the routing controls, for the reason above."
-  log "the routing controls lead users to $TO"
+  log "the routing controls send users to $TO"
 }
 route_home() { route_to_standby; }
 force_route_home() { route_to_standby; }

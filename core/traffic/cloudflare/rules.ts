@@ -22,7 +22,7 @@ export const CLOUDFLARE_STRATEGY: TrafficKind<CloudflareTraffic> = {
     region: to,
     calls: ['lambda:InvokeFunction'],
     needs: [{ api: 'switch-driver', name: TRAFFIC_SWITCH_NAME, title: 'Cloudflare' }],
-    changeText: `${namesText}: Cloudflare leads users to ${to}`,
+    changeText: `${namesText}: Cloudflare sends users to ${to}`,
     needsPin: false,
     adviceBeforeRetry: ['You can also change the records in Cloudflare’s dashboard.'],
   }),

@@ -12,7 +12,7 @@ export const FUNCTION_STRATEGY: TrafficKind<FunctionTraffic> = {
     region: to,
     calls: ['lambda:InvokeFunction'],
     needs: [{ api: 'switch-driver', name: TRAFFIC_SWITCH_NAME, title: 'the traffic driver' }],
-    changeText: `${namesText}: your function leads users to ${to}`,
+    changeText: `${namesText}: your function sends users to ${to}`,
     needsPin: false,
     adviceBeforeRetry: ['Read the log of the functions in traffic.function first.'],
   }),

@@ -16,9 +16,9 @@ is_routed_home() { observe_function_switch; }
 route_to_standby() {
   if ! observe_function_switch; then
     wait_for 60 "the traffic" set_function_switch || die "Your function did not move the users: $PROGRESS"
-    wait_for 600 "the traffic" observe_function_switch || die "After 10 minutes users are not led to $TO alone: $PROGRESS"
+    wait_for 600 "the traffic" observe_function_switch || die "After 10 minutes users are not sent to $TO alone: $PROGRESS"
   fi
-  log "your function leads users to $TO"
+  log "your function sends users to $TO"
 }
 route_home() { route_to_standby; }
 force_route_home() { route_to_standby; }

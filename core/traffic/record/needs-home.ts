@@ -12,7 +12,7 @@ import { DEFERRED_FIX_PREFIX, formatStopFix, STOP_BY_HAND_FIX } from './stop-adv
 const ID = 'needs-home';
 const MAX_LISTED_NAMES = 3;
 const RETURN_RISK =
-  '. Until then its health check leads users back to the old database, and what they write there is lost';
+  '. Until then its health check sends users back to the old database, and what they write there is lost';
 
 export const NEEDS_HOME_CHECK = {
   id: ID,

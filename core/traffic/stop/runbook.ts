@@ -109,7 +109,7 @@ function createFlagRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Sid
 const ROUTE_BASH = bash`
 route_to_standby() {
   aws s3api put-object --region "$STANDBY" --bucket "$FLAG_BUCKET" --key "$FLAG_KEY" --content-type text/plain >/dev/null ||
-    die "The flag that leads users to $STANDBY could not be put."
+    die "The flag that sends users to $STANDBY could not be put."
   if with_short_timeout aws route53 update-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" --disabled --inverted \
     --query HealthCheck.Id >/dev/null; then
     log "the flag is there, and the health check is pinned"

@@ -155,7 +155,7 @@ export function findResolverHold(sample: RecordedPlacement, { home }: Applicatio
   if (sample.routedWhileUp?.includes(home) !== true)
     return createArmedHold(
       'checkers-disagree',
-      `the resolvers did not lead to ${home} while it answered, so they prove nothing`,
+      `the resolvers did not point to ${home} while it answered, so they prove nothing`,
     );
   return !getMainDns(sample.placement).known || sample.placement.hasSilentResolver
     ? createArmedHold('checkers-disagree', 'a resolver does not answer')

@@ -58,7 +58,7 @@ function decideProxies(proxies: Proxies, context: StepContext): Decision<Rebuild
 
   const details = proxies.value.map(
     ({ leadsTo, name }) =>
-      `the proxy ${name} ${leadsTo === 'database' ? 'reaches the new database' : 'is gone, or leads to another database'}`,
+      `the proxy ${name} ${leadsTo === 'database' ? 'reaches the new database' : 'is gone, or points to another database'}`,
   );
   return { do: 'done', outcome: 'done', detail: details.join('; ') };
 }

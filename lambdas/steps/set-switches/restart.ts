@@ -151,7 +151,7 @@ function decideStart(
   const { app, now_ms, operation } = context;
   const { plan, steps } = operation;
   if (wasStopRequested(operation)) {
-    const why = `The switches lead to ${plan.to} now. Start the application there, and leave it stopped in ${plan.from}. Does it run?`;
+    const why = `The switches point to ${plan.to} now. Start the application there, and leave it stopped in ${plan.from}. Does it run?`;
     return { do: 'pause', why, options: { isQuestion: true } };
   }
   if (listRestartedServices(plan, app).length === 0) return { do: 'done', outcome: 'done', detail: switchesText };

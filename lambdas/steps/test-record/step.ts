@@ -108,7 +108,7 @@ export function decideTestRecord(
 
   const recordCreatedAt = state?.acts.at(-1)?.at;
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
-  const resultText = `${resolvedAnswers.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
+  const resultText = `${resolvedAnswers.map(({ resolver }) => resolver).join(', ')} resolve it to ${app.traffic.standby.target}${silentNote}`;
   return toDoneDecision(
     createPassedCheck(
       checkName,

@@ -20,7 +20,7 @@ export function findReversal(
   const part = isRecordBack ? 'record' : goal.undonePart;
   if (part === undefined) return undefined;
   const what = isRecordBack
-    ? `${plan.traffic.record} leads to ${plan.from} again, so it was probably`
+    ? `${plan.traffic.record} points to ${plan.from} again, so it was probably`
     : `a ${part} was`;
   return `${what} set back. ${formatStopAdvice(findTool(listControllers(operation), part))}, then point the ${part} to ${plan.to}`;
 }

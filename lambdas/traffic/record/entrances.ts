@@ -75,6 +75,6 @@ export async function routeEntranceHome(
   const traffic = requireZone(app.traffic);
   const sets = await readRecordSets(app, ENTRANCE_RETRY);
   const { moves, fault } = planForExistingNames(swapSides(traffic), sets, earlyChanges);
-  if (fault !== undefined) throw new Error(`${fault}. Lead it to ${traffic.home.target} by hand`);
+  if (fault !== undefined) throw new Error(`${fault}. Point it to ${traffic.home.target} by hand`);
   if (moves.length > 0) await writeRecordSets(app, moves, ENTRANCE_RETRY);
 }

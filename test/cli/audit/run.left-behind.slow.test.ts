@@ -25,7 +25,7 @@ test('the audit names a stranded name and a second database', async () => {
   expect(shop?.verdict).toBe('not-ready');
   expect(shop?.findings.map(({ verdict, part, what }) => `${verdict} [${part}] ${what}`)).toEqual(
     expect.arrayContaining([
-      'fail [traffic] api.example.org leads to the load balancer api-1 in us-east-1, and a promote does not move it',
+      'fail [traffic] api.example.org points to the load balancer api-1 in us-east-1, and a promote does not move it',
       'warn [service web] the variable LEDGER names the database ledger, which Muster does not move',
     ]),
   );

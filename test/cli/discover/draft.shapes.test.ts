@@ -207,16 +207,16 @@ describe('global entry points', () => {
     );
     expect(apps).toMatchObject([{ traffic: { record: 'admin.desk.example' } }]);
     expect(notes).toMatch(
-      /desk\.example, www\.desk\.example lead to CloudFront.*does NOT move.*origin group.*traffic\.record/,
+      /desk\.example, www\.desk\.example point to CloudFront.*does NOT move.*origin group.*traffic\.record/,
     );
   });
 
   test.each([
     [
       'a1.awsglobalaccelerator.com',
-      /app\.desk\.example leads to Global Accelerator.*strategy: accelerator.*would replace/,
+      /app\.desk\.example points to Global Accelerator.*strategy: accelerator.*would replace/,
     ],
-    ['d2.cloudfront.net', /app\.desk\.example leads to CloudFront.*origins were not read/],
+    ['d2.cloudfront.net', /app\.desk\.example points to CloudFront.*origins were not read/],
   ])('discover does not draft a certificate’s domain as the record if it points to %s', async (edge, note) => {
     const { open, notes } = await draft(...DESK, ...certified('app.desk.example'), aliasRecord('app', edge));
     expect(open).toContain('applications.desk.traffic.record');

@@ -161,7 +161,7 @@ test('with routing rules, the mappings do not show all functions', async () => {
   ];
   const { services, notes } = await draftServices(...BASE.map(addRules));
   expect(services).toBeNull();
-  expect(notes).toContain('routing rules may lead to further APIs');
+  expect(notes).toContain('routing rules may route to further APIs');
 });
 
 const SOURCE = { source_arn: arn('execute-api', HOME, `${getApiId(HOME)}/*`) };

@@ -169,7 +169,7 @@ describe('the configuration', () => {
     ['muster-flag-usw2', 'muster-flag-else', 'application shop', /no flag bucket muster-flag-else/],
     ['record: shop.', 'record: shops.', 'application shop', /shops\.example\.com has no A record/],
     ['record: blog.example.com', '$&\n      names: [www.example.com]', 'application blog', /^www\.\S+ has no A record/],
-    ['target: blog-use2.', 'target: blog-use3.', 'application blog', /blog\.example\.com leads to neither target/],
+    ['target: blog-use2.', 'target: blog-use3.', 'application blog', /blog\.example\.com points to neither target/],
     [':muster-pages', ':muster-page', 'paging', /no SNS topic .*muster-page /],
     ['channel: C0INCIDENT', 'channel: C0ELSEWHERE', 'Slack', /channel_not_found/],
     ['[U0ANA, U0ANA2]', '[U0ANA, U0LEFT]', 'Slack', /Ana Souza's account U0LEFT is deactivated/],

@@ -207,7 +207,7 @@ describe('DNS records of the `record` strategy', () => {
     [
       'leads elsewhere',
       { AliasTarget: alias('cdn.example.net') },
-      [/^bad: blog\.example\.com leads to neither target/],
+      [/^bad: blog\.example\.com points to neither target/],
     ],
     ['is one of several', { Weight: 0, SetIdentifier: 'a' }, []],
     [

@@ -70,7 +70,7 @@ describe('a listener that is shared with other applications', () => {
     [
       'one rule forwards to two applications',
       [rule(5, ['shop', 'blog'])],
-      /rule 5 of listener L leads to other applications too/,
+      /rule 5 of listener L forwards to other applications too/,
     ],
     ['none of its groups is known', [rule(5, 'blog'), rule(undefined, 'wiki')], /name them in services/],
   ])('adds no block rule to a shared listener when %s', (_, rules, why) => {
@@ -84,8 +84,8 @@ describe('other applications in muster.yaml on the same listener', () => {
     ['both', 'blog'],
   ]);
   test.each([
-    ['share a rule with it', [rule(5, ['shop', 'blog'])], /leads to blog too: split it/],
-    ['have the listener for themselves', [rule(undefined, 'blog')], /leads to blog, and none of its target groups/],
+    ['share a rule with it', [rule(5, ['shop', 'blog'])], /forwards to blog too: split it/],
+    ['have the listener for themselves', [rule(undefined, 'blog')], /forwards to blog, and none of its target groups/],
     ['share its only target group', [rule(undefined, 'both')], /target group both of listener L also serves blog/],
     ['share one of its target groups', [rule(5, 'shop'), rule(undefined, 'both')], /also serves blog: give each/],
   ])('refuses to block an application’s listener when other applications %s', (_, rules, why) => {

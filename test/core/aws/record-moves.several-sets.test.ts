@@ -144,7 +144,9 @@ describe('restoring record sets without the ledger', () => {
   ])('does not guess which weighted AAAA record to restore when the A records are %s', (_, others) => {
     const { moves, fault } = planRecordRestore([...others, alias6(standby, weight('a', 1))], [], back);
     expect(moves.filter(({ after }) => after.Type === 'AAAA')).toEqual([]);
-    expect(fault).toMatch(/^the ledger does not know which set of blog.example.com led home \(AAAA weight 1 [^,]*$/);
+    expect(fault).toMatch(
+      /^the ledger does not know which set of blog.example.com pointed to home \(AAAA weight 1 [^,]*$/,
+    );
   });
 });
 

@@ -9,7 +9,7 @@ const service = (change: object) => ({ 'ecs:DescribeServices': { services: [{ st
 export const OF_SERVICES = {
   'target-groups': [
     [
-      'users are led to the group that a deployment has emptied',
+      'users are sent to the group that a deployment has emptied',
       {
         ...service({
           runningCount: 2,

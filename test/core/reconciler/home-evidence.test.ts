@@ -16,7 +16,7 @@ test.each<[WorkloadScene, string | null | undefined]>([
   [{ ...AWAY, writer: 'unknown' }, undefined],
   [{ ...AWAY, home: 'apis-silent' }, undefined],
   [{ writer: 'none', users: [STANDBY] }, null],
-  [{ writer: 'none', users: [HOME] }, `users are led to ${HOME}`],
+  [{ writer: 'none', users: [HOME] }, `users are sent to ${HOME}`],
   [{ writer: 'none', users: [HOME, STANDBY] }, undefined],
   [{ writer: 'none', users: 'unknown' }, undefined],
 ])('after traffic has moved, the state %j gives this evidence that the application is back home: %s', (where, sign) => {

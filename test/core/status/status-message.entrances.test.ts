@@ -20,7 +20,7 @@ test.each([
       { ...TEAM_CONFIG, applications: { shop: withApiEntrance(getShop(TEAM_CONFIG)) } },
     );
     expect(formatStatusDetails(status)).toContain(
-      `shop.example.com leads to us-west-2 (standby): 192.0.2.1.\n• *Further entrances:* ${API} leads to ${to}.`,
+      `shop.example.com points to us-west-2 (standby): 192.0.2.1.\n• *Further entrances:* ${API} points to ${to}.`,
     );
   },
 );

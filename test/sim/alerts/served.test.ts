@@ -58,7 +58,7 @@ test('Muster pages while the database’s DNS name still points to a lost home',
   const broken = await tellStory(config, async (story) => {
     story.setHomeServes(false);
     await story.wait(14);
-    const cause = 'db.shop.internal still leads to us-east-1';
+    const cause = 'db.shop.internal still points to us-east-1';
     expect(story.readSlack()).not.toContain('Users are served');
     expect(story.readSlack()).toContain(`*Users are not served. Writes fail: ${cause}`);
     expect(story.pages.filter((page) => page.includes(cause))).toHaveLength(1);
@@ -73,8 +73,8 @@ test('Muster pages on-call if the database’s DNS name is reverted after a prom
     await story.wait(1);
     await pointNameAt(story, 'home');
     await story.wait(4);
-    expect(story.pages.at(-1)).toMatch(/The switch db does not lead to us-west-2.*\/dr promote shop/);
-    expect(await story.look('status shop')).toMatch(/does not serve users.*the switch db leads to us-east-2/);
+    expect(story.pages.at(-1)).toMatch(/The switch db does not point to us-west-2.*\/dr promote shop/);
+    expect(await story.look('status shop')).toMatch(/does not serve users.*the switch db points to us-east-2/);
     await pointNameAt(story, 'standby');
     await story.wait(3);
     expect(story.readSlack()).toContain('shop is healthy again');

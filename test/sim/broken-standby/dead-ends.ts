@@ -113,10 +113,10 @@ export const DEAD_ENDS: readonly Break[] = [
       }),
   ],
   ['database-proxies', 'fail: pool --db-cluster-identifiers shop-usw2', useProxies(SHOP_AT_HOME, [])],
-  ['database-proxies', 'fail: leads to wiki, and not to shop-usw2', useProxies(SHOP_AT_HOME, WIKI)],
+  ['database-proxies', 'fail: points to wiki, and not to shop-usw2', useProxies(SHOP_AT_HOME, WIKI)],
   ['database-proxies', 'fail: register a database', useProxies(WIKI, [])],
   ['database-proxies', 'fail: takes no read replica', { config: REPLICA, plant: useProxies(SHOP_AT_HOME, []) }],
-  ['database-proxies', 'warn: pool in us-east-1 leads to no database', useProxies([])],
+  ['database-proxies', 'warn: pool in us-east-1 points to no database', useProxies([])],
   ...Object.values(TargetHealthReason).map(
     (Reason): Break => [
       'database-proxies',

@@ -176,7 +176,7 @@ export const DIFFERENCES: readonly Break[] = [
   ],
   [
     'database-names',
-    'fail: db.shop.internal leads to home’s proxy',
+    'fail: db.shop.internal points to home’s proxy',
     usePrivateName([HOME, STANDBY], {
       'db.shop.internal': 'pool.shop.internal',
       'pool.shop.internal': `pool.proxy-c0example.${HOME}.rds.amazonaws.com`,
@@ -184,13 +184,13 @@ export const DIFFERENCES: readonly Break[] = [
   ],
   [
     'database-names',
-    'fail: db.shop.internal leads to home’s cache',
+    'fail: db.shop.internal points to home’s cache',
     usePrivateName([HOME, STANDBY], { '*.shop.internal': 'master.shop.abc123.use1.cache.amazonaws.com' }),
   ],
   ['database-names', 'fail: only home’s VPC resolves', usePrivateName([HOME], { 'db.shop.internal': HOME_DATABASE })],
   [
     'database-names',
-    'fail: sql.example.com leads to home’s database',
+    'fail: sql.example.com points to home’s database',
     {
       config: EC2,
       plant: ({ upsert }) => {

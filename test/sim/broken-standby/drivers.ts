@@ -51,7 +51,7 @@ export const BROKEN_DRIVERS: readonly Break[] = [
     'fail: the function shop-traffic-set of traffic.function does not exist in us-west-2',
     { config: byTrafficFunction, plant: ({ world }) => world.lambda.refuse(STANDBY, 'shop-traffic-set', 'missing') },
   ],
-  ['switches', 'fail: the switch db leads to us-west-2', pointName(DATABASE_NAME.standby)],
+  ['switches', 'fail: the switch db points to us-west-2', pointName(DATABASE_NAME.standby)],
   ['switches', 'fail: restored.example.com, which muster.yaml does not name', pointName('restored.example.com')],
   [
     'switches',

@@ -64,7 +64,7 @@ const withCheckedPair = (otherTarget: string) => (account: Account) => {
   withPair({ Failover: 'PRIMARY', HealthCheckId }, { Failover: 'SECONDARY' }, otherTarget)(account);
 };
 
-const STRANDED = `fail: ${NAME} leads to the load balancer api-1 in ${HOME}, and a promote does not move it` as const;
+const STRANDED = `fail: ${NAME} points to the load balancer api-1 in ${HOME}, and a promote does not move it` as const;
 
 /** A name, a service or a database that a promote does not move. */
 export const LEFT_BEHIND: readonly Break[] = [
@@ -83,8 +83,8 @@ export const LEFT_BEHIND: readonly Break[] = [
   ['entrances', STRANDED, withPair({ Weight: 1 }, { Weight: 0 })],
   ['entrances', STRANDED, withPair({ Region: HOME }, { Region: STANDBY })],
   ['entrances', STRANDED, withCheckedPair('sorry.example.net')],
-  ['entrances', 'fail: *.example.org leads', withApi({ '*.example.org': API }, { hosts: { [NAME]: true } })],
-  ['entrances', `warn: ${NAME} leads`, withApi({ [NAME]: API }, { scheme: 'internal' })],
+  ['entrances', 'fail: *.example.org points', withApi({ '*.example.org': API }, { hosts: { [NAME]: true } })],
+  ['entrances', `warn: ${NAME} points`, withApi({ [NAME]: API }, { scheme: 'internal' })],
   ['entrances', 'warn: the load balancer api-1 serves the application', withApi({})],
   [
     'entrances',
@@ -93,7 +93,7 @@ export const LEFT_BEHIND: readonly Break[] = [
   ],
   [
     'entrances',
-    'warn: the private name shop.example.com leads',
+    'warn: the private name shop.example.com points',
     ({ shop, world }) =>
       world.accounts.own.route53.seedZone({
         id: 'ZTWIN',
@@ -105,7 +105,7 @@ export const LEFT_BEHIND: readonly Break[] = [
   ],
   [
     'entrances',
-    'warn: hooks.example.com leads to an API Gateway',
+    'warn: hooks.example.com points to an API Gateway',
     {
       config: behindApiGateway('Z2OJLYMUO9EFXC'),
       plant: ({ upsert }) => upsert(...toCnames({ 'hooks.example.com': `d-hooks.execute-api.${HOME}.amazonaws.com` })),

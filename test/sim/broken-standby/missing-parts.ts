@@ -28,7 +28,7 @@ const addSecondProvider = ({ upsert }: Account) =>
 
 /** A part of the standby is missing, too small or out of order. */
 export const MISSING_PARTS: readonly Break[] = [
-  ['record-sets', 'fail: leads to neither target', PLAIN_RECORD],
+  ['record-sets', 'fail: points to neither target', PLAIN_RECORD],
   [
     'controllers',
     'warn: external-dns manages shop.example.com',
@@ -244,7 +244,7 @@ export const MISSING_PARTS: readonly Break[] = [
   ],
   [
     'target-groups',
-    'fail: users are led to shop-web, which is empty',
+    'fail: users are sent to shop-web, which is empty',
     {
       changes: { blueGreen: ['web'] },
       plant: ({ changeListener, shop }) =>

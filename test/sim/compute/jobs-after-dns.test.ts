@@ -21,7 +21,7 @@ async function visitStandby(story: Story, jobCount: number): Promise<void> {
   await story.wait(5);
 }
 
-const countPosts = (story: Story): number => story.readSlack().split('DNS has led users of shop').length - 1;
+const countPosts = (story: Story): number => story.readSlack().split('DNS has sent users of shop').length - 1;
 
 const readHomeTab = async ({ world }: Story): Promise<string> => (await world.person('U0ANA').openHome()).text;
 
@@ -30,7 +30,7 @@ test('after DNS alone, the channel and the status tell of a blocked queue, and o
     const home = seedJobs(story, 'home');
     home.faults.key = { refuses: 'send' };
     await visitStandby(story, 60);
-    expect(story.readSlack()).toMatch(/@U0ANA.*DNS has led users of shop to us-west-2.* 60 jobs could not follow/);
+    expect(story.readSlack()).toMatch(/@U0ANA.*DNS has sent users of shop to us-west-2.* 60 jobs could not follow/);
     expect(await story.look('status shop')).toMatch(/60 jobs could not follow.*Enable the queue’s KMS key/);
     expect(await readHomeTab(story)).toContain('Jobs in us-west-2 cannot follow home');
 

@@ -69,11 +69,11 @@ async function deploy(edit = (text: string): string => text) {
 
 test('one approval moves two databases out of a lost region, and each view names what stays', async () => {
   const { world, ask, awaitPost, checkReadiness, move, pass, setDatabases } = await deploy();
-  for (const view of [await ask('readiness store'), await awaitPost(/api\.example\.org leads to/)]) {
+  for (const view of [await ask('readiness store'), await awaitPost(/api\.example\.org points to/)]) {
     expect(view).toContain('names the database notes');
     expect(view).not.toContain('names the database ledger');
   }
-  expect(await ask('readiness store')).toMatch(/NOT READY.*api\.example\.org leads to/is);
+  expect(await ask('readiness store')).toMatch(/NOT READY.*api\.example\.org points to/is);
   world.lose(HOME);
   await pass(60);
   await checkReadiness();

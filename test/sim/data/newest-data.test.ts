@@ -85,7 +85,7 @@ test('Muster pages about two writers if the database’s DNS name is reverted af
     await partDatabases(story);
     await story.begin('tool:switch-set-back');
     await story.wait(4);
-    expect(listTwoWriterPages(story)).toEqual([expect.stringMatching(/The name \S+ leads to us-east-2/)]);
+    expect(listTwoWriterPages(story)).toEqual([expect.stringMatching(/The name \S+ points to us-east-2/)]);
     await expectSuccess(story, 'promote shop');
     expect(story.readUsers()).toEqual(IN_STANDBY);
   });

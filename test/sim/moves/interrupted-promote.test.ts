@@ -82,7 +82,7 @@ test.each<[string, Story, RegExp | undefined]>([
   [
     'during a forced promote without a database',
     { shop: NO_DATABASE, isForced: true, moment: (world) => reach(world, 'switch-traffic', 'done') },
-    /users are led to us-east-1.*type .?\/dr failback shop/,
+    /users are sent to us-east-1.*type .?\/dr failback shop/,
   ],
   [
     'after a forced promote without a database',

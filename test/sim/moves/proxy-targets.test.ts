@@ -105,7 +105,7 @@ test('the proxy of a database that people deleted gets the new one, also beside 
 
     const failback = await attendToEnd(story, 'failback shop');
     expectUsersAfterProxy(story, failback, HOME, 'shop-a');
-    expect(failback?.steps.get('set-switches')?.detail).toContain(`db leads to ${HOME}`);
+    expect(failback?.steps.get('set-switches')?.detail).toContain(`db points to ${HOME}`);
   };
   expect(await tellStory(buildShape(['replica', 'ecs', 'record', 'name']), tell, BEHIND_PROXY)).toEqual([]);
 });

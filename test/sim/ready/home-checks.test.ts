@@ -34,7 +34,7 @@ test('a dead address refuses the failback, and a release during its first stage 
     expect(readiness).not.toMatch(/adopt-record|makes the failover pair/);
     expect(story.readSlack()).toContain('1 new problem would stop a failback');
     const status = await story.look('status shop');
-    expect(status).toMatch(/would not lead users.*Before you move home, point home’s record set/);
+    expect(status).toMatch(/would not send users.*Before you move home, point home’s record set/);
     expect(status).not.toMatch(/dr failback|Open failback/);
     expect(await story.look('failback shop')).toContain('cannot move home now');
     repair();

@@ -27,7 +27,7 @@ async function expectServedFrom(story: Story, region: string, plan: object): Pro
   expect(story.listOperations().at(-1)).toMatchObject({ plan, ended: { outcome: 'succeeded' } });
   expect(story.readSlack()).not.toMatch(/PAUSED|neither region/i);
   expect(story.readUsers()).toEqual([`${region} ok>${region}`]);
-  expect(await story.look('status api details', MIA)).toContain(`api.example.com leads to ${region}`);
+  expect(await story.look('status api details', MIA)).toContain(`api.example.com points to ${region}`);
 }
 
 async function expectRulesKept(...args: Parameters<typeof tellStory>): Promise<void> {

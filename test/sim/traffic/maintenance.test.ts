@@ -106,7 +106,7 @@ test.each([
     story.setHomeServes(true);
     await story.wait(2);
 
-    expect(await story.look('failback shop')).toContain('would not lead users of shop.example.com (A) to home');
+    expect(await story.look('failback shop')).toContain('would not send users of shop.example.com (A) to home');
 
     await upsertRecords(story, usualSets);
     await story.run('failback shop');

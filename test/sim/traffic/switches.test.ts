@@ -139,14 +139,14 @@ test('readiness and the status report a switch that points to the wrong region',
   world.switchStandIns.setLeadsTo('shop', 'uploads', [STANDBY]);
   expect(await listFindings()).toEqual([
     lostApiFailure,
-    `fail: the switch uploads leads to ${STANDBY}, and shop belongs in ${HOME}`,
+    `fail: the switch uploads points to ${STANDBY}, and shop belongs in ${HOME}`,
   ]);
   await stage.play(async () => {
     await world.person(ANA).type('/dr status shop details');
     await world
       .person(ANA)
       .waitForMessage(
-        (message) => JSON.stringify(message).includes(`db leads to ${HOME}; uploads leads to ${STANDBY}`),
+        (message) => JSON.stringify(message).includes(`db points to ${HOME}; uploads points to ${STANDBY}`),
         { timeout_s: 60 },
       );
   });

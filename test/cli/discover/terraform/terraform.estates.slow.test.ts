@@ -116,7 +116,7 @@ describe('an application that runs in the standby region', () => {
       const text = await discovered(estate);
       expect(text).toContain('active: { min: 2, desired: 4, max: 9 } # as eu-central-1 runs now');
       expect(text).toContain('idle: { min: 0, desired: 1, max: 3 } # as eu-west-1 runs now');
-      expect(text.includes('# NOTE: till.example.com leads to eu-central-1 now')).toBe(dns === 'record');
+      expect(text.includes('# NOTE: till.example.com points to eu-central-1 now')).toBe(dns === 'record');
     },
   );
 

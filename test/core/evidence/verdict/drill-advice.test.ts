@@ -105,7 +105,7 @@ const CHECKS_BY_SOURCE: Readonly<Record<string, readonly Row[]>> = {
   ],
   'lambdas/steps/set-switches/checks.ts': [
     ['health-checks', 'switch [db-name]', 'checks switch db-name'],
-    ['health-checks', 'switch [db-name]', 'lead to eu-west-1 alone', { code: 'stray-switch' }],
+    ['health-checks', 'switch [db-name]', 'point to eu-west-1 alone', { code: 'stray-switch' }],
   ],
   'lambdas/steps/smoke-tests/step.ts': [
     ['smoke-tests', 'smoke test [front-page]', `${WWW} https://www.store.example.com/`],

@@ -179,8 +179,8 @@ describe('the snapshot of a deleted database', () => {
 });
 
 test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
-  ['home', 0, 'users are led there'],
-  ['mixed', 0, 'users are led there'],
+  ['home', 0, 'users are sent there'],
+  ['mixed', 0, 'users are sent there'],
   ['standby', 1, 'services run there (web)'],
   [undefined, 1, 'services run there (web)'],
   ['standby', 0, undefined],

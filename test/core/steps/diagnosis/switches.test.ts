@@ -21,6 +21,6 @@ test('a database name that still leads to a lost home proves failing writes, exc
       request: { ...request, terms },
       plan: { ...plan, database: { ...plan.database, method } },
     } as Operation);
-  expect(findAfter('failover')).toContain('still leads to us-east-1');
+  expect(findAfter('failover')).toContain('still points to us-east-1');
   expect(findAfter('detach')).toBeUndefined();
 });

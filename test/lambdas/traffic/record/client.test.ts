@@ -66,7 +66,7 @@ describe('DNS record changes', () => {
   });
   test('a failback reports a manually edited DNS record instead of overwriting it', async () => {
     fakeZone(elsewhere);
-    const fault = expect.stringContaining(`Lead it to ${home.target} in Route 53`);
+    const fault = expect.stringContaining(`Point it to ${home.target} in Route 53`);
     expect(await back.client.observe(back.move, FIRST_TRY)).toMatchObject({ isSet: false, changes: [], fault });
   });
   // The TTL of 60 s, and two minutes.
@@ -104,7 +104,7 @@ describe('a Route 53 API that does not return the record sets', () => {
   );
   test('the traffic switch throws when Route 53 denies reading the records', async () => {
     fakeZone(clientError('AccessDenied'));
-    await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toThrow(/blog\.example\.com leads: AccessDenied/);
+    await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toThrow(/blog\.example\.com points: AccessDenied/);
   });
   test.each([timeoutError(), clientError('AccessDenied')])(
     'a failed read is ignored once Route 53 has accepted the DNS change: %s',
@@ -145,7 +145,7 @@ describe('an early switch', () => {
   });
   test('undoing an early DNS switch does not overwrite a manually edited record', async () => {
     const calls = fakeZone(elsewhere);
-    await expect(away.client.routeHome(change)).rejects.toThrow(`Lead it to ${home.target} by hand`);
+    await expect(away.client.routeHome(change)).rejects.toThrow(`Point it to ${home.target} by hand`);
     expectWrites(calls, []);
   });
 });
