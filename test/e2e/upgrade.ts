@@ -17,8 +17,8 @@ import type { World } from './world.ts';
 /** Returns a function that runs the command line of a package's release in the team's repository. */
 const useCommandLine =
   (folder: string) =>
-  (args: string): Promise<string> =>
-    runCommand(`node ${join(folder, SOURCES_LINK, 'cli/muster.ts')} ${args}`);
+  (args: string, status = 0): Promise<string> =>
+    runCommand(`node ${join(folder, SOURCES_LINK, 'cli/muster.ts')} ${args}`, { status });
 
 /** Follows docs/guides/upgrade-and-remove.md to this checkout, back to the previous release, and to this checkout again. */
 export async function upgradeAndGoBack(world: World): Promise<void> {
@@ -27,15 +27,19 @@ export async function upgradeAndGoBack(world: World): Promise<void> {
   await createRepository(world.archive ?? assert.fail('The scenario has no archive.'));
   copyFileSync(join(first, 'muster.yaml'), join(FOLDER, 'muster.yaml'));
 
-  // Until the next release, this checkout has the number of the previous one.
+  // Until a release sets its number, this checkout has that of the previous one.
   const { version } = JSON.parse(readFileSync(join(first, SOURCES_LINK, 'package.json'), 'utf8'));
-  await upgradeWithSetup(world, version !== VERSION);
+  const isNewVersion = version !== VERSION;
+  await upgradeWithSetup(world, isNewVersion);
   const { root } = await operate(world, { command: 'drill shop', isForced: false });
   await waitFor("the drill's result in Slack", () => /PASSED/.test(readText(root)));
 
   await runPrevious('validate');
   await world.goBack();
-  checkReadinessHasRun(await runPrevious('setup --no-deploy'));
+  // The other stacks keep the newer version, so setup lists them as left.
+  const report = await runPrevious('setup --no-deploy', isNewVersion ? 3 : 0);
+  checkReadinessHasRun(report);
+  if (isNewVersion) assert.match(report, /this is left:\s+Stop: .*Home-/s);
   await runPrevious('runbook');
   await readAnswer(world, 'readiness shop', /checks passed/);
 
