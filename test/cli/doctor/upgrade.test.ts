@@ -21,7 +21,7 @@ const deploy = (Environment: object) => ({
 });
 const deployVersion = (MUSTER_VERSION?: string) => deploy({ Variables: { MUSTER_VERSION } });
 
-function check(config: Config, aws: Record<string, FakeAwsAnswer> = deployVersion('0.13.0')) {
+function check(config: Config, aws: Record<string, FakeAwsAnswer> = deployVersion('0.14.0')) {
   fakeAws(aws);
   return checkUpgrade(config, toDeploymentTarget(config));
 }
@@ -38,45 +38,56 @@ test.each<[string, Record<string, FakeAwsAnswer>]>([
 });
 
 test.each([
-  ['0.13.0', false],
-  ['0.12.0', true],
+  ['0.14.0', false],
+  ['0.13.0', true],
   ['0.9.0', true],
   [undefined, true],
 ])('a deployment of the version %s gets the steps, and is sent to the older ones: %s', async (version, isSent) => {
   const steps = await readSteps(AURORA, deployVersion(version));
-  expect(steps).toContain('exits with 3');
+  expect(steps).toContain('your runbooks are outdated');
   expect(steps.includes('Upgrade from an older version')).toBe(isSent);
 });
 
 test('each section of the changelog that a step names exists', async () => {
-  const steps = await check(AURORA, deployVersion('0.12.0'));
+  const steps = await check(AURORA, deployVersion('0.13.0'));
   const named = steps.flatMap(({ todo = '' }) => [...todo.matchAll(/"([^"]+)" in CHANGELOG/g)].map(([, one]) => one));
   expect(named).toHaveLength(3);
   for (const heading of named) expect(readFileSync('CHANGELOG.md', 'utf8')).toContain(`# ${heading}\n`);
 });
 
 test.each<[string, ShapeWord[], boolean]>([
-  ['removes their provisioned concurrency', ['lambda'], true],
-  ['removes their provisioned concurrency', ['lambda', 'drill'], false],
-  ['removes their provisioned concurrency', ['ecs'], false],
-  ['shortens a deregistration delay', ['replica', 'ecs'], true],
-  ['shortens a deregistration delay', ['no-db', 'ecs', 'table', 'one-region'], true],
-  ['shortens a deregistration delay', ['replica', 'ecs', 'observe'], false],
-  ['shortens a deregistration delay', ['aurora', 'ecs'], false],
-  ['follow home all the time', ['aurora', 'ecs', 'both', 'queue', 'mapping'], true],
-  ['follow home all the time', ['aurora', 'ecs', 'both', 'queue'], false],
-  ['follow home all the time', ['aurora', 'ecs', 'queue', 'mapping'], false],
-  ['runbooks', ['no-db', 'ecs', 'table'], true],
-  ['runbooks', ['lambda'], true],
-  ['runbooks', ['ecs'], false],
+  ['gets a test write', ['ecs'], true],
+  ['gets a test write', ['replica', 'lambda'], true],
+  ['gets a test write', ['ecs', 'cold'], true],
+  ['gets a test write', ['ecs', 'drill'], false],
+  ['gets a test write', ['ecs', 'no-write-url'], false],
+  ['gets a test write', ['aurora', 'ecs'], false],
+  ['gets a test write', ['no-db', 'ecs', 'table', 'any-region'], false],
+  ['restarts the tasks', ['aurora', 'ecs', 'default-restart'], true],
+  ['restarts the tasks', ['ecs', 'name', 'default-restart'], true],
+  ['restarts the tasks', ['aurora', 'ecs', 'default-restart', 'drill'], false],
+  ['restarts the tasks', ['aurora', 'ecs'], false],
+  ['restarts the tasks', ['aurora', 'asg', 'default-restart'], false],
+  ['restarts the tasks', ['ecs', 'default-restart'], false],
+  ['runs twice', ['ecs', 'rule'], true],
+  ['runs twice', ['ecs', 'rule', 'drill'], false],
+  ['runs twice', ['ecs', 'mapping'], false],
+  ['already registered', ['ecs', 'switch'], true],
+  ['already registered', ['no-db', 'ecs', 'switch'], false],
+  ['already registered', ['ecs'], false],
 ])('the step "%s" is printed for %j: %s', async (text, words, isPrinted) => {
   expect((await readSteps(buildShape(words))).includes(text)).toBe(isPrinted);
+});
+
+test('a file that already restarts its tasks is not told of the new default', async () => {
+  const config = changeShop(AURORA, (shop) => ({ ...shop, restartTasks: true }));
+  expect(await readSteps(config)).not.toMatch(/restarts the tasks|ecs:/);
 });
 
 test('a small file gets only the steps for everyone, and no action that it does not need', async () => {
   const steps = await check(buildShape(['no-db', 'asg', 'observe']));
   expect(steps).toHaveLength(2);
-  expect(JSON.stringify(steps)).not.toMatch(/\b[a-z]+:[A-Z]/);
+  expect(JSON.stringify(steps)).not.toMatch(/\b(rds|ecs):|events:EnableRule/);
 });
 
 test('an application in another account gets its stack named', async () => {
@@ -84,12 +95,11 @@ test('an application in another account gets its stack named', async () => {
   expect(await readSteps(config)).toContain(`deploy Access-${ELSEWHERE.id} before Muster`);
 });
 
-test('a file with every part gets the changelog’s IAM actions, except those that another role already had', async () => {
-  const config = buildShape(['replica', 'ecs', 'rule'], ['no-db', 'lambda', 'queue']);
+test('a file with every part gets the IAM actions of the changelog’s table', async () => {
+  const config = buildShape(['aurora', 'ecs', 'rule', 'default-restart']);
   const listActions = (text = '') => [...new Set(text.match(/\b[a-z0-9]+:[A-Z]\w+/g))].sort();
-  const rows = /#### IAM actions to allow\n(.*?)\n\| `init`/s.exec(readFileSync('CHANGELOG.md', 'utf8'))?.[1];
-  const had =
-    'sqs:GetQueueUrl sns:Publish s3:DeleteObject s3:PutObject route53:GetHealthCheck route53:UpdateHealthCheck dynamodb:DescribeTable cloudwatch:GetMetricData';
+  const table = /### New IAM actions\n(.*?)\n\n/s.exec(readFileSync('CHANGELOG.md', 'utf8'))?.[1];
   const step = (await check(config)).find(({ what }) => what.includes('new IAM actions'));
-  expect(listActions(`${step?.todo} ${had}`)).toEqual(listActions(rows));
+  expect(listActions(table)).toContain('rds:RegisterDBProxyTargets');
+  expect(listActions(step?.todo)).toEqual(listActions(table));
 });
