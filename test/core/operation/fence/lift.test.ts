@@ -44,7 +44,7 @@ describe('the fence of an application with a database', () => {
 test('without a database, home is restored when users are routed back to it', () => {
   expect(createFenceLiftByTraffic(FORCED_PROMOTE.plan)).toEqual({
     cause: 'users-led-back',
-    why: expect.stringContaining(`pointed to ${HOME}`),
+    why: expect.stringContaining(`sent to ${HOME}`),
     restores: true,
   });
 });
