@@ -11,8 +11,8 @@ const LOGIN_PATTERNS = [
   /:\/\/[^\s/?#:[]*:(?!\d+\b).*@/,
   // A name without a dot is a user or a token, as in `ana:12/secret@`.
   new RegExp(String.raw`https?://[^\s/?#:[.]*(:.*@|[/?#]\S*${AT_HOST})`, 'i'),
-  // Digits are no port if a host follows, unless that is an address in a parameter.
-  new RegExp(String.raw`://[^\s/?#:[]*:\d(?![^\s@]*[?&][^\s@]*=[^\s@]*@[^\s@]*(\s|$)).*${AT_HOST}`, 'i'),
+  // Digits may begin a password if a host follows, or an @ in what looks like a query: `ana.lee:12?a=b@host`.
+  new RegExp(String.raw`://[^\s/?#:[]*:\d(.*${AT_HOST}|[^\s?#]*[?#]\S*@)`, 'i'),
 ];
 const SECRET_NAME_PATTERN =
   /((?<!page|next)token|secret|passw(or)?d|passphrase|pwd|^pass|signature|credentials?|authorization|jwt|(api|app|access|auth|private|secret|subscription)key)$/;

@@ -56,6 +56,9 @@ const SECRET_URLS = [
   'ftp://ana:hush@shop.example.com/',
   'https://ana:12/hush@shop.example.com/',
   'https://ana.lee:12/hush@shop.example.com/',
+  ...['?a=hush@shop.example.com/', '/?a=hush@shop.example.com', '?a=hush@host', '#hush@host'].map(
+    (rest) => `https://ana.lee:12${rest}`,
+  ),
   'https://hush/hush@shop.example.com/',
   ...['token', 'access_token', 'X-Api-Key', 'api%5Fkey', 'client_secret', 'password', 'pwd', 'X-Amz-Signature'].map(
     (name) => `https://shop.example.com/?page=2&${name}=hush`,
@@ -118,7 +121,7 @@ test.each([
   '?code=SUMMER27',
   '?auth=false&token=none',
   '?pageToken=2&tokens=3&author=ana',
-  '?mail=ana@example.com',
+  '?mail=ana%40example.com',
   '#section',
   '#token',
   '@ana/token',
@@ -126,6 +129,14 @@ test.each([
 ])('a URL that ends in %s is accepted', (ending) => {
   for (const host of ['wiki.example.com', 'wiki.example.com:8443'])
     expect(listMessages(withValue(['deployment', 'runbookUrl'], `https://${host}/${ending}`))).toBe('');
+});
+
+test('an address in a query needs %40 only after a port, where it could be a login', () => {
+  const check = (host: string): string =>
+    listMessages(withValue(['deployment', 'runbookUrl'], `https://${host}/?mail=ana@example.com`));
+
+  expect(check('wiki.example.com')).toBe('');
+  expect(check('wiki.example.com:8443')).toContain('If an @ is no login, write it as %40');
 });
 
 test('a comment may show such a URL, because Muster stores none', () => {
@@ -144,11 +155,10 @@ const SEEDS = Array.from(
 );
 const isRefused = (url: string): boolean => findUrlSecrets(`runbookUrl: ${url}`, undefined).length > 0;
 
-/** No password has a `=`, because `ana.lee:12?a=b@host` cannot be told from a host, a port and a parameter. */
 function drawUrls(seed: string): { readonly plain: string; readonly withLogin: string } {
   const random = seeded(seed);
   const pick = (...values: readonly string[]): string => values[Math.floor(random.next() * values.length)] ?? '';
-  const drawPart = (): string => pick('12', '8443', 'hush', 'Xy', ...'/?#:@-_.+%!,;\\&');
+  const drawPart = (): string => pick('12', '8443', 'hush', 'Xy', ...'/?#:@-_.+%!,;\\&=');
   const password = Array.from({ length: 1 + Math.floor(random.next() * 6) }, drawPart).join('');
   const login = pick(
     `${pick('ana', 'ana.lee', 'ci-7', 'ana@corp.com', '')}:${password}`,
@@ -157,7 +167,7 @@ function drawUrls(seed: string): { readonly plain: string; readonly withLogin: s
 
   const scheme = pick('https://', 'http://', 'HTTPS://');
   const host = `${pick('wiki.example.com', 'a.example.co.uk', '10.0.0.7', '[::1]')}${pick('', ':8443')}`;
-  const path = pick('', '/', '/a:b', '/@ana/notes', '/pkg@1.2.3', '/?page=2#top', '/?mail=ana@example.com');
+  const path = pick('', '/', '/a:b', '/@ana/notes', '/pkg@1.2.3', '/?page=2#top', '/?mail=ana%40example.com');
   return { plain: `${scheme}${host}${path}`, withLogin: `${scheme}${login}@${host}${path}` };
 }
 
