@@ -41,6 +41,8 @@ export interface RequestInput {
   readonly reason: string;
   /** The method that the requester chose. Undefined means the proposed method. */
   readonly choice?: string | undefined;
+  /** True if the dialog's text described another method than the chosen one. */
+  readonly isTextOutdated?: boolean;
   readonly override?: LockOverrideInput | undefined;
   /** Set if the request does not count as the requester's own approval. Gives the reason. */
   readonly notCountedReason?: string | undefined;
@@ -88,7 +90,7 @@ export async function requestOperation(
   const draftAge_s = (now_ms - Date.parse(request.draftedAt)) / 1000;
   const draftRefusal = checkDraft(deps.config, operation, input, draftAge_s);
   if (draftRefusal !== undefined) return draftRefusal;
-  if (request.requestedAt === undefined && input.shownRevision !== request.revision) {
+  if (request.requestedAt === undefined && (input.shownRevision !== request.revision || input.isTextOutdated)) {
     return { kind: 'unread', locks: await loadActiveLocks(ledger, application) };
   }
   const checkedInput = checkInput(operation, input, draftAge_s);

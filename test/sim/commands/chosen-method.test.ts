@@ -74,6 +74,33 @@ test.each(METHODS)(
   },
 );
 
+test('if Slack drops the update after a choice, Submit shows the chosen plan and requests nothing yet', async () => {
+  const stage = await setStage('chosen-without-update');
+  const { world } = stage;
+  const ana = world.person(ANA);
+  const shown = await stage.play(async () => {
+    await ana.type('/dr promote shop');
+    await ana.waitForModal((one) => !isChecking(one) && one.content['submit'] !== undefined);
+    await ana.fill('region', 'us-west-2');
+    await ana.fill('reason', 'practice');
+    for (let nth = 1; nth <= 5; nth++) world.slack.faults.onCall('views.update', nth, '503');
+    await ana.fill('Method', 'Failover by force');
+    await world.clock.sleep(20_000);
+    expect(summarize(ana.read(await ana.waitForModal())).losses).toEqual(['none']);
+
+    await ana.submit();
+    expect(world.operationIds().map((id) => world.operation(id)?.request.requestedAt)).toEqual([undefined]);
+    const dialog = ana.read(await ana.waitForModal());
+    await ana.submit();
+    return dialog;
+  });
+  await stage.pass(10);
+
+  expect(shown).toContain('This dialog described another method');
+  expect(summarize(shown).losses).toEqual(['at most']);
+  expect(getRequested(stage).plan.database.method).toBe('failover');
+});
+
 test.each(METHODS)('a terminal shows method %i, the %s, last, before it asks for the region', async (...row) => {
   const stage = await setStage(`chosen-in-terminal-${row[1]}`);
   const ana = new TerminalUser(stage.world, stage.config.people['ana']?.aws?.[0] ?? '');
