@@ -193,9 +193,12 @@ async function checkTargets(
       return fail(id, what, `aws rds register-db-proxy-targets ${proxyArgs} --db-cluster-identifiers ${database}`);
     if (context.formerProxies?.includes(name))
       return warn(id, what, `none is needed, but users of a promote wait while Muster registers ${database}`);
-    return app.steps?.ready === undefined
-      ? fail(id, what, REPLICA_FIX)
-      : warn(id, what, `make sure that steps.ready registers ${database} after its promotion`);
+    if (app.steps?.ready !== undefined)
+      return warn(id, what, `make sure that steps.ready registers ${database} after its promotion`);
+    // Only the ledger shows whether the proxy led to a database that has been replaced.
+    return context.formerProxies === undefined && !context.isAudit
+      ? warn(id, what, `none is needed if Muster remembers this proxy, as \`muster readiness\` shows. ${REPLICA_FIX}`)
+      : fail(id, what, REPLICA_FIX);
   }
 
   const healths = targets.flatMap(({ TargetHealth }) => TargetHealth ?? []);

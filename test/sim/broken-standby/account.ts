@@ -157,6 +157,7 @@ export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: Che
       voters: observeVoters(world.config, async () => createDirectory((setup as AccountSetup).slack), now),
     },
     isIntendedInStandby: false,
+    formerProxies: [],
     read: (request) => read(request).then(freezeDeeply),
     now,
   });

@@ -55,6 +55,8 @@ const useProxies =
     }
   };
 
+export const EMPTY_REPLICA_PROXY: AccountSetup = { config: REPLICA, plant: useProxies(SHOP_AT_HOME, []) };
+
 const changeAccelerator = (change: (account: Account, arns: Readonly<Record<Side, string>>) => void): AccountSetup => ({
   config: byAccelerator,
   plant: (account) => {
@@ -115,7 +117,7 @@ export const DEAD_ENDS: readonly Break[] = [
   ['database-proxies', 'fail: pool --db-cluster-identifiers shop-usw2', useProxies(SHOP_AT_HOME, [])],
   ['database-proxies', 'fail: points to wiki, and not to shop-usw2', useProxies(SHOP_AT_HOME, WIKI)],
   ['database-proxies', 'fail: register a database', useProxies(WIKI, [])],
-  ['database-proxies', 'fail: takes no read replica', { config: REPLICA, plant: useProxies(SHOP_AT_HOME, []) }],
+  ['database-proxies', 'fail: takes no read replica', EMPTY_REPLICA_PROXY],
   ['database-proxies', 'warn: pool in us-east-1 points to no database', useProxies([])],
   ...Object.values(TargetHealthReason).map(
     (Reason): Break => [

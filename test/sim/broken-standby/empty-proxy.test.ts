@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import type { CheckContext } from '../../../core/checks/check.ts';
+import { runCheck } from '../../../core/checks/run.ts';
+import { databaseProxiesCheck } from '../../../core/readiness/checks/database-proxies.ts';
+import { checkAccount } from './account.ts';
+import { EMPTY_REPLICA_PROXY } from './dead-ends.ts';
+
+test.each<[string, Partial<CheckContext>, string]>([
+  ['readiness remembers it', { formerProxies: ['pool'] }, 'warn'],
+  ['readiness does not remember it', { formerProxies: [] }, 'fail'],
+  ['doctor has no ledger', {}, 'warn'],
+  ['an audit has no Muster', { isAudit: true }, 'fail'],
+])('the empty proxy of a read replica, if %s', async (_, facts, verdict) => {
+  const outcomes = await checkAccount(EMPTY_REPLICA_PROXY, ({ formerProxies: _remembered, ...context }) =>
+    runCheck(databaseProxiesCheck, { ...context, ...facts }),
+  );
+  expect(outcomes.filter((one) => one.verdict !== 'pass')).toMatchObject([{ verdict }]);
+});
