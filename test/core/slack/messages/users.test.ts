@@ -264,3 +264,15 @@ test('claims no outage just after a switchover is called', () => {
   });
   expect(sentenceOf(observe(streams.pass(60), { writer: null }))).toBe('Users are not served.');
 });
+
+test('a failed move claims no outage once its rollback has restarted what it had stopped', () => {
+  const web = { resource: { kind: 'ecs', name: 'web' }, region: HOME, value: { min: 4, desired: 6, max: 24 } } as const;
+  const describeEnd = (streams: OperationStreams, done: readonly (typeof web)[]) => {
+    observe(streams, { home: 'fenced' }).pass(10).op('operation-undone', { done, left: [] });
+    return describeUsersAtEnd(streams.op('operation-ended', { outcome: 'failed', why: 'a partner stays' }).operation());
+  };
+
+  expect(describeEnd(approved('proposed'), [web])).toEqual({ sentence: 'Users may not be served.', claims: {} });
+  expect(describeEnd(approved('proposed'), [])?.sentence).toBe('Users are not served.');
+  expect(describeEnd(runningPromote(), [web])?.sentence).toBe('Users are not served.');
+});
