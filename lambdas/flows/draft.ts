@@ -13,6 +13,7 @@ import { type ReadinessNotice, toReadinessNotice, withoutReplicationFindings } f
 import { listDrillFailures } from '../../core/evidence/drill-results.ts';
 import { evaluateReadiness, isReadinessOutdated } from '../../core/evidence/verdict/verdict.ts';
 import { fingerprintChoices, isAwaitingRecheck, readDraft } from '../../core/operation/folds/drafts.ts';
+import { listDirectPartners } from '../../core/operation/groups/partners.ts';
 import type { Operation } from '../../core/operation/operation.ts';
 import { getOperationConfig } from '../../core/operation/self-test.ts';
 import { planPromote } from '../../core/plan/assessment/assess-plan.ts';
@@ -139,13 +140,14 @@ async function planDraft(
     return err(refuseAlreadyRunning(deps, lockHolder));
 
   const keptDatabase = isLiveDrill ? undefined : parseKeptDatabase(app, input.reason ?? '');
+  const databasePartners = listDirectPartners(deps.config, application, undefined);
   const planFrom = (observed: Topology): Result<PlanChoices, Refusal> =>
     withLockHolderWarning(
       planChoices(
         kind,
         application,
         app,
-        { ...observed, ...history, keptDatabase, homeFindings, waveWarning },
+        { ...observed, ...history, keptDatabase, homeFindings, waveWarning, databasePartners },
         terms,
         isLiveDrill,
       ),

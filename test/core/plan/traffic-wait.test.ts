@@ -51,3 +51,19 @@ test('regional names are corrected in muster.yaml, and other records in Route 53
     /^Press Abort.*traffic\.names/,
   );
 });
+
+test.each<[string, Partial<Topology>, RegExp]>([
+  ['has no partner', { databasePartners: [] }, /^If us-east-2 returns first, nothing is lost/],
+  ['has one in muster.yaml', { databasePartners: ['blog'] }, /^blog shares a database and may move at once/],
+  [
+    'has one that readiness saw',
+    { databasePartners: [], earlier: { leftBehind: [{ part: 'application', name: 'blog', isOwner: true }] } },
+    /^blog shares a database and may move at once/,
+  ],
+  ['may have one', {}, /^Muster promotes the database then/],
+])('the last word on a wait, if the application %s', (_, change, last) => {
+  const app = buildShape([...SINGLE, 'ecs']).applications['shop'] as ApplicationConfig;
+  const move = { from: app.home, forced: true, database: { method: 'failover' } } as const;
+  const observed = buildTopology('lost', { recordSets: unknown('no answer', 'silent'), ...change });
+  expect(listTrafficWaitWarnings(app, move, observed)?.at(-1)).toMatch(last);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { findSeparation } from '../../../core/operation/groups/partner-wait.ts';
+import { breakRoute53 } from '../exits/faults.ts';
 import { buildTwoDatabases, buildTwoUsers, HOME, playPartners, STANDBY } from './partners.ts';
 
 const QUESTION = `Users fail while shop waits for blog, which shares a database and is not ready. Without it, writes may fail in ${STANDBY} too`;
@@ -93,4 +94,16 @@ test('after a refused failover, the alert names the partner until it follows', (
     heal();
     await story.wait(1.5);
     expect(findSeparation(partners.getMove('shop'))).toBeUndefined();
+  }));
+
+test('a rescue that waits for Route 53 does not promise that nothing is lost, because its partner may move', () =>
+  playPartners(buildTwoDatabases(['aurora-cluster', 'ecs', 'record']), async (partners, story) => {
+    const warning = `blog shares a database and may move at once, so writes may be lost or fail even if ${HOME} returns`;
+    await breakRoute53(story);
+    story.setHomeServes(false);
+    await story.wait(2);
+    expect(await story.ask('promote shop')).toContain(warning);
+    await partners.approve('shop');
+    expect(await partners.awaitPause('shop')).toContain(warning);
+    expect(story.readSlack()).not.toContain('nothing is lost');
   }));
