@@ -12,8 +12,7 @@ import { readJoinedPages } from '../base/pagination.ts';
 
 export interface ProxyObserved {
   readonly name: string;
-  /** A proxy that is gone leads `elsewhere` too. */
-  readonly leadsTo: 'nothing' | 'database' | 'elsewhere';
+  readonly leadsTo: 'nothing' | 'database' | 'elsewhere' | 'gone';
   /** `AVAILABLE` if the proxy reaches the database, or else RDS's reason or state (API reference, TargetHealth). */
   readonly health: string;
 }
@@ -39,8 +38,9 @@ export function createProxyClient(app: ApplicationConfig, region: string, option
     const read = readJoinedPages((page) => rds.send(new DescribeDBProxyTargetsCommand({ DBProxyName: name, ...page })));
     const readTargets = ignoreRdsNotFound('DBProxyTarget', read).then((answer) => answer?.Targets ?? []);
     const targets = await ignoreRdsNotFound('DBProxy', readTargets);
-    const leadsTo = targets?.some(isOwn) ? 'database' : targets?.length === 0 ? 'nothing' : 'elsewhere';
-    return { name, leadsTo, health: getHealth(targets ?? []) };
+    if (targets === undefined) return { name, leadsTo: 'gone', health: 'UNAVAILABLE' };
+    const leadsTo = targets.some(isOwn) ? 'database' : targets.length === 0 ? 'nothing' : 'elsewhere';
+    return { name, leadsTo, health: getHealth(targets) };
   }
 
   return {

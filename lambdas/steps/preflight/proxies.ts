@@ -29,25 +29,26 @@ export async function observeFailbackProxies(context: StepContext): Promise<Fail
 
   // AWS does not say which health a sound proxy shows for a secondary cluster, so only a new target must be available.
   const pending = observed.known
-    ? observed.value.filter(
-        ({ health, leadsTo, name }) =>
-          leadsTo === 'nothing' || (leadsTo === 'database' && health !== 'AVAILABLE' && former.includes(name)),
+    ? observed.value.filter(({ health, leadsTo, name }) =>
+        leadsTo === 'database' ? health !== 'AVAILABLE' && former.includes(name) : leadsTo !== 'gone',
       )
     : names.map((name) => ({ name, leadsTo: 'database', health: observed.why }) as const);
   const findings = pending.map((proxy) => toFinding(proxy, app.home));
   return { formerProxies: pending.map(({ name }) => name), oldWriterProxies, findings };
 }
 
+const EXPLANATIONS: Partial<Record<ProxyObserved['leadsTo'], readonly [state: string, fix: string]>> = {
+  nothing: [
+    'has no target until the writer has moved',
+    'none is needed, but users wait while Muster registers the database',
+  ],
+  elsewhere: ['points to another database', 'remove its target, or users will wait for a Skip'],
+};
+
 function toFinding({ health, leadsTo, name }: ProxyObserved, region: string): HomeFinding {
-  const [state, fix] =
-    leadsTo === 'nothing'
-      ? [
-          'has no target until the writer has moved',
-          'none is needed, but users wait while Muster registers the database',
-        ]
-      : [
-          `is not seen to reach its database (${health})`,
-          'check its secret and the security groups, or users will wait for it',
-        ];
+  const [state, fix] = EXPLANATIONS[leadsTo] ?? [
+    `is not seen to reach its database (${health})`,
+    'check its secret and the security groups, or users will wait for it',
+  ];
   return { check: 'database-proxies', state: 'found', what: `the proxy ${name} in ${region} ${state}`, fix };
 }

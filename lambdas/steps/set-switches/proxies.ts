@@ -50,6 +50,13 @@ function decideProxies(proxies: Proxies, context: StepContext): Decision<Rebuild
   const changes = listRegistrations(proxies.value, context);
   if (changes.length > 0) return { do: 'change', changes, canStall: true };
 
+  // A test write through such a proxy may succeed, so no later step would notice.
+  const stray = proxies.value.find(({ leadsTo }) => leadsTo === 'elsewhere');
+  if (stray !== undefined) {
+    const why = `the proxy ${stray.name} points to another database, which could get users’ writes. Remove its target, and Muster registers the new one. Skip only if the application no longer uses that proxy`;
+    return { do: 'wait', why, every_s: 3, isStalled: true };
+  }
+
   const awaited = proxies.value.filter(({ health, leadsTo }) => leadsTo === 'database' && health !== 'AVAILABLE');
   const causes = awaited.map(({ health, name }) => `the proxy ${name} does not reach the new database (${health})`);
   const isStalled = awaited.some(({ health }) => FAILED_PROXY_REASONS.includes(health));
@@ -57,8 +64,7 @@ function decideProxies(proxies: Proxies, context: StepContext): Decision<Rebuild
   if (awaited.length > 0) return { do: 'wait', why: `${causes.join('; ')}${advice}`, every_s: 3, isStalled };
 
   const details = proxies.value.map(
-    ({ leadsTo, name }) =>
-      `the proxy ${name} ${leadsTo === 'database' ? 'reaches the new database' : 'is gone, or points to another database'}`,
+    ({ leadsTo, name }) => `the proxy ${name} ${leadsTo === 'database' ? 'reaches the new database' : 'is gone'}`,
   );
   return { do: 'done', outcome: 'done', detail: details.join('; ') };
 }

@@ -20,7 +20,7 @@ const READER = instance('READ_ONLY', 'AVAILABLE');
 test.each<[string, FakeAwsAnswer, object]>([
   ['is empty', { Targets: [] }, { leadsTo: 'nothing' }],
   ['has lost its target', clientError('DBProxyTargetNotFoundFault'), { leadsTo: 'nothing' }],
-  ['is gone', clientError('DBProxyNotFoundFault'), { leadsTo: 'elsewhere' }],
+  ['is gone', clientError('DBProxyNotFoundFault'), { leadsTo: 'gone' }],
   ['leads to another cluster', { Targets: [{ ...CLUSTER, RdsResourceId: 'wiki' }] }, { leadsTo: 'elsewhere' }],
   ['leads to an instance with the cluster’s name', { Targets: [READER] }, { leadsTo: 'elsewhere' }],
   ['shows no instance yet', { Targets: [CLUSTER] }, { leadsTo: 'database', health: 'REGISTERING' }],

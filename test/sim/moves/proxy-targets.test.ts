@@ -120,6 +120,30 @@ test('a proxy that lost its target outside any operation gets it back before use
   expect(await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), tell, BEHIND_PROXY)).toEqual([]);
 });
 
+test('no user is sent to a proxy that people have pointed at another database', async () => {
+  const tell = async (story: Story): Promise<void> => {
+    const { rds } = story.app.services;
+    await story.run('promote shop');
+    const removeTarget = await story.begin('the proxy leads to the wiki', {
+      begin: () => {
+        rds.seedProxy(HOME, 'shop-a', 'available', [], [{ Type: 'TRACKED_CLUSTER', RdsResourceId: 'wiki' }]);
+        return () => rds.seedProxy(HOME, 'shop-a', 'available');
+      },
+    });
+    await story.ask('failback shop');
+    await story.attendUntil(({ steps }) => steps.get('set-switches')?.status === 'paused');
+    await story.wait(0.2);
+    expect(story.readSlack()).toContain(`he proxy shop-a in ${HOME} points to another database`);
+    expect(story.readSlack()).toMatch(/DECISION NEEDED.*shop-a points to another database.*Skip only if/s);
+    expect(story.findOpenOperation()?.steps.has('switch-traffic')).toBe(false);
+
+    removeTarget();
+    await story.people.attend('approve', 30);
+    expectUsersAfterProxy(story, story.listOperations().at(-1), HOME, 'shop-a');
+  };
+  expect(await tellStory(buildShape(['aurora-cluster', 'ecs', 'record']), tell, BEHIND_PROXY)).toEqual([]);
+});
+
 test('a proxy that cannot be read before a failback is not taken for sound', async () => {
   const tell = async (story: Story): Promise<void> => {
     await story.run('promote shop');
