@@ -1,4 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { formatDatabaseRepair } from '../data/failed-database.ts';
+import { getDatabaseRules } from '../data/kinds.ts';
+import { isDatabaseStopped } from '../data/stopped-database.ts';
 import type { VerdictRecords } from '../evidence/verdict/verdict.ts';
 import type { Location } from '../operation/location.ts';
 import type { Operation } from '../operation/operation.ts';
@@ -36,7 +39,13 @@ export function findHomeDatabaseDown(
 ): ApplicationStatus['homeDatabaseDown'] {
   const isWriterAway = placement.writer?.known && placement.writer.value.region === app.standby;
   const why = isWriterAway && findRegionDatabaseFailure(placement, app.home);
-  return why ? { why: `${capitalize(why)}.`, next: 'Repair it in RDS before you move home.' } : undefined;
+  const cluster = placement.regions[app.home]?.cluster;
+  const database = getDatabaseRules(app).parts.find(({ side }) => side === 'home');
+  const next =
+    cluster?.known && isDatabaseStopped(cluster.value.status)
+      ? `First ${formatDatabaseRepair(app.home, cluster.value.status, database).replace(/aws .*/, '`$&`')}.`
+      : 'Repair it in RDS before you move home.';
+  return why ? { why: `${capitalize(why)}.`, next } : undefined;
 }
 
 export function findOutageObstacles(

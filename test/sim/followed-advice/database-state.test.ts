@@ -27,6 +27,20 @@ test.each([
   expect(brokenRules).toEqual([]);
 });
 
+test('after a promote, a stopped database at home gets the command that starts it', async () => {
+  const brokenRules = await tellStory(buildShape(['aurora', 'ecs', 'record']), async (story) => {
+    await story.run('promote shop');
+    setDatabaseStatus(story, 'home', 'stopped');
+    await story.wait(1.5);
+    for (const command of ['status', 'failback', 'reprotect']) {
+      const text = await story.look(`${command} shop`);
+      expect.soft(text).toContain('aws rds start-db-cluster --region us-east-2 --db-cluster-identifier shop-a');
+      expect.soft(text).not.toMatch(/repair it in RDS/i);
+    }
+  });
+  expect(brokenRules).toEqual([]);
+});
+
 test('around a replica’s failback, readiness advises the rebuild, and neither a wait nor a task', async () => {
   const brokenRules = await tellStory(buildShape(['replica', 'ecs', 'record']), async (story) => {
     for (const command of ['promote', 'failback']) {
