@@ -9,6 +9,9 @@ export const decodeText = (bytes: Uint8Array): string => legacyHookDecode(bytes)
 
 export const readTextFile = (file: string): string => decodeText(readFileSync(file));
 
+/** Returns the byte order mark that `readTextFile` drops from a file in UTF-8, or ''. */
+export const readUtf8Mark = (file: string): string => (readFileSync(file, 'utf8').startsWith('\ufeff') ? '\ufeff' : '');
+
 /** Returns a file's bytes, or undefined if it exceeds the limit. Also counts while reading, because a pipe has no size. */
 export function readFileWithinLimit(file: string, limit_bytes: number): Buffer | undefined {
   const descriptor = openSync(file, 'r');

@@ -182,5 +182,6 @@ test.each<[string, (text: string) => string]>([
   const text = account.readFile();
   expect(listNames(text)).toEqual(['shop', 'store']);
   if (name.startsWith('JSON')) expect(JSON.parse(text)).toEqual(parseYaml(text));
+  expect(text.lastIndexOf('\ufeff')).toBe(name === 'a byte order mark' ? 0 : -1);
   if (name === 'CRLF') expect(text).not.toMatch(/(?<!\r)\n/);
 });
