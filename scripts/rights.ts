@@ -92,7 +92,7 @@ export function rightsPage(): string {
     'its own role. Statements whose names begin with `See`, `Look` or `List` only read. Where `*` has no reason beside it, the actions have no',
     'resource-level permissions. `npm run rights` writes this page from `infra/grants.ts`.',
     '',
-    'Not listed are the optional `webhook`, and `flag-endpoint` and `await-check` of the stack `Stop`. Their rights are in',
+    'Not listed are the optional `webhook`, Cloudflare’s two functions, and `flag-endpoint` and `await-check` of the stack `Stop`. Their rights are in',
     '`infra/grants.ts`.',
     '',
     'With `traffic.entrances`, `scale-out`, `set-switches` and `restart-tasks` may describe load balancers and target groups',

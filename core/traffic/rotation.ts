@@ -12,8 +12,8 @@ import type { Side } from '../base/side.ts';
 export function listTakeOutProblems(app: ApplicationConfig, sets: readonly RecordSetSummary[]): readonly string[] {
   const checkId = getStandbyCheckId(app);
   return listRoutedGroups(app, sets).flatMap(({ label, home, standby, all }) => [
-    ...(home.length === 0 ? [`${label} has no record set that leads to ${app.home}`] : []),
-    ...(standby.length === 0 ? [`${label} has no record set that leads to ${app.standby}`] : []),
+    ...(home.length === 0 ? [`${label} has no record set that points to ${app.home}`] : []),
+    ...(standby.length === 0 ? [`${label} has no record set that points to ${app.standby}`] : []),
     ...standby
       .filter(({ healthCheckId }) => healthCheckId !== checkId)
       .map(

@@ -109,10 +109,10 @@ export function listFailoverPairProblems(
   const [primary, secondary] = [findSet('PRIMARY'), findSet('SECONDARY')];
   const problems: RecordSetProblem[] = [];
   if (primary?.target !== normalizeHostName(traffic.home.target)) {
-    problems.push({ description: `PRIMARY does not lead to ${traffic.home.target}` });
+    problems.push({ description: `PRIMARY does not point to ${traffic.home.target}` });
   }
   if (secondary?.target !== normalizeHostName(traffic.standby.target)) {
-    problems.push({ description: `SECONDARY does not lead to ${traffic.standby.target}`, isBlocking: true });
+    problems.push({ description: `SECONDARY does not point to ${traffic.standby.target}`, isBlocking: true });
   }
   const primaryCheckId = primary?.healthCheckId;
   if (traffic.homeCheckId === undefined && primaryCheckId !== traffic.healthCheckId) {

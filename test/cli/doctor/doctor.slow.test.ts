@@ -225,7 +225,7 @@ describe('the configuration', () => {
       try {
         const report = await examined();
         expect(saying(report, 'warn shop.example.com has AAAA records')).toHaveLength(1);
-        expect(saying(report, 'bad shop.example.com (AAAA): PRIMARY does not lead')).toHaveLength(1);
+        expect(saying(report, 'bad shop.example.com (AAAA): PRIMARY does not point')).toHaveLength(1);
         expect(saying(await examined(dualStack), 'has AAAA records')).toEqual([]);
       } finally {
         await change('DELETE');

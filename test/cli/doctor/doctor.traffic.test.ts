@@ -85,12 +85,12 @@ describe('failover records of the `stop` strategy', () => {
     [
       'PRIMARY leads elsewhere',
       [{ ...primary, AliasTarget: alias('other') }, secondary],
-      /PRIMARY does not lead to shop-use1/,
+      /PRIMARY does not point to shop-use1/,
     ],
     [
       'SECONDARY leads home, too',
       [primary, { ...secondary, AliasTarget: alias(HOME_LB) }],
-      /SECONDARY does not lead to shop-usw2/,
+      /SECONDARY does not point to shop-usw2/,
     ],
     [
       'the two are swapped',
@@ -98,7 +98,7 @@ describe('failover records of the `stop` strategy', () => {
         { ...primary, AliasTarget: alias(STANDBY_LB) },
         { ...secondary, AliasTarget: alias(HOME_LB) },
       ],
-      /PRIMARY does not lead to shop-use1.*SECONDARY does not lead/,
+      /PRIMARY does not point to shop-use1.*SECONDARY does not point/,
     ],
     [
       'PRIMARY has no health check',
@@ -111,11 +111,11 @@ describe('failover records of the `stop` strategy', () => {
       /PRIMARY does not use the health check/,
     ],
     ['SECONDARY has a health check', [primary, { ...secondary, HealthCheckId: CHECK }], /SECONDARY has a health check/],
-    ['there is no SECONDARY', [primary], /SECONDARY does not lead/],
+    ['there is no SECONDARY', [primary], /SECONDARY does not point/],
     [
       'there is one simple record',
       [{ ...primary, Failover: undefined, HealthCheckId: undefined }],
-      /PRIMARY does not lead.*SECONDARY does not lead/,
+      /PRIMARY does not point.*SECONDARY does not point/,
     ],
     ['the zone is empty', [], /shop\.example\.com has no A record in Z0SHOPEXAMPLE/],
     ['only another name has a record', [{ ...primary, Name: 'shops.example.com.' }], /has no A record/],
@@ -127,7 +127,7 @@ describe('failover records of the `stop` strategy', () => {
   test('doctor rejects an AAAA failover record that points to the wrong target', async () => {
     const six = { ...primary, Type: 'AAAA', AliasTarget: alias('other') };
     expect((await records(primary, secondary, six)).found).toEqual([
-      expect.stringMatching(/^bad: shop\.example\.com \(AAAA\): PRIMARY does not lead/),
+      expect.stringMatching(/^bad: shop\.example\.com \(AAAA\): PRIMARY does not point/),
       expect.stringMatching(/^warn: shop\.example\.com has AAAA records/),
     ]);
   });

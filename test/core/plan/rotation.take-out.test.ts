@@ -68,7 +68,7 @@ describe('the plan to take the standby out of rotation', () => {
       { home: homeOf({ database: 'lost' }, START_TIME) },
       'Users could not write in us-east-1',
     ],
-    ['no record set leads home', { recordSets: known([standbySet]) }, 'no record set that leads to us-east-1'],
+    ['no record set leads home', { recordSets: known([standbySet]) }, 'no record set that points to us-east-1'],
   ])('refuses to take the standby out of rotation if %s', (_, change, why) => {
     expect(plan(change)).toMatchObject({ ok: false, failure: { sentence: expect.stringContaining(why) } });
   });
