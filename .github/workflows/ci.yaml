@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [core, shard-1, shard-2, shard-3, shard-4, shard-5, shard-6, denials, pinned]
+        stage: [core, shard-1, shard-2, shard-3, shard-4, denials, pinned]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # As root, so that .ci/tools installs from Debian. `npm run e2e` makes a network namespace.

@@ -97,7 +97,7 @@ export function listUpgradeSteps(config: Config): readonly UpgradeStep[] {
 function listNewActions(config: Config): readonly string[] {
   const apps = Object.values(config.applications);
   return [
-    'events:ListEventBuses, events:ListRules, events:ListTargetsByRule, elasticloadbalancing:DescribeTargetGroupAttributes and lambda:GetFunction',
+    'lambda:GetFunction, events:ListEventBuses, events:ListRules, events:ListTargetsByRule and elasticloadbalancing:DescribeTargetGroupAttributes',
     apps.some(hasDatabase) &&
       'rds:DescribeDBProxies, rds:DescribeDBProxyTargets, rds:DescribeGlobalClusters, rds:DescribeDBClusters, rds:DescribeDBInstances and cloudwatch:GetMetricData',
     apps.some(registersProxies) && 'rds:RegisterDBProxyTargets',

@@ -52,7 +52,7 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
       'npm run test -- --privilege',
     ]);
     expect(commands.filter((command) => /^npm run test( |$)/.test(command))).toHaveLength(PARTS.length);
-    const scenarios = commands.flatMap((command) => /e2e -- (.*)/.exec(command)?.[1]?.split(' ') ?? []);
+    const scenarios = commands.flatMap((command) => /e2e -- (?:--jobs=2 )?(.*)/.exec(command)?.[1]?.split(' ') ?? []);
     expect(scenarios.sort()).toEqual([
       'addresses',
       'closed',
@@ -87,8 +87,8 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     },
   );
 
-  test.each(['', '7', '1 2', 'one'])('it refuses the shard %j', (shard) => {
-    expect(runCopy(shard)).toMatchObject({ status: 2, stderr: expect.stringContaining('a number from 1 to 6') });
+  test.each(['', '5', '1 2', 'one'])('it refuses the shard %j', (shard) => {
+    expect(runCopy(shard)).toMatchObject({ status: 2, stderr: expect.stringContaining('a number from 1 to 4') });
   });
 
   test.each([

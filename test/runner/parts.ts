@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { HEAVY_UNIT_FILES } from './heavy-unit-files.ts';
 import { getSet } from './sets.ts';
 
-export const SHARDS = ['shard-1', 'shard-2', 'shard-3', 'shard-4', 'shard-5', 'shard-6'] as const;
+export const SHARDS = ['shard-1', 'shard-2', 'shard-3', 'shard-4'] as const;
 
 /**
  * Each test is in one part. `quick` is `npm test`. `pinned` has the replays whose cause a unit test pins. `privilege` judges the

@@ -71,6 +71,16 @@ describe('failover records of the `stop` strategy', () => {
     ]);
     expect(listInputs(calls, 'GetHealthCheck')).toEqual([{ HealthCheckId: CHECK }]);
   });
+  test('a PRIMARY that points elsewhere keeps the id under which teams have accepted it', async () => {
+    fakeAws({
+      ...WELL,
+      ListResourceRecordSets: { ResourceRecordSets: [{ ...primary, AliasTarget: alias('cdn') }, secondary] },
+    });
+    const outcomes = await STOP_CHECKS.find(({ id }) => id === 'record-sets')?.run(createContext(getShop()));
+    expect(outcomes).toContainEqual(
+      expect.objectContaining({ id: `differs shop.example.com (A): PRIMARY does not lead to ${HOME_LB}` }),
+    );
+  });
   test.each<[string, readonly object[], RegExp]>([
     [
       'PRIMARY evaluates its target’s health',
