@@ -26,7 +26,7 @@ const OUTCOME_TEXTS: Readonly<Record<string, string>> = {
 export const explainOutcomes = (text: string): string =>
   text.replace(/(?:users|those of (\S+)) meet ([^;]+)/g, (_, name: string | undefined, outcomes: string) => {
     const sentences = outcomes
-      .replace('no region no-application', 'DNS leads to no application')
+      .replace('no region no-application', 'DNS points to no application')
       .replace(
         /(\S+-\d) (?:failing (\d+ %)|([a-z-]+))/g,
         (_all, region: string, share?: string, id: string = '') =>

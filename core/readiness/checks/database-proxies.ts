@@ -31,19 +31,23 @@ export const databaseProxiesCheck: ReadinessCheck = {
   place: { side: 'standby' },
   title: 'RDS Proxy in front of the standby’s database',
   why: 'A proxy belongs to one region, and must point to the database there. Without a proxy, each task opens connections of its own, and the promoted database may refuse them.',
-  run: (context) =>
-    checkEachEnvReference(context, PROXY_ENDPOINT_PATTERN, ({ match, standbyValue = '', isStandbyValueUnknown }) => {
-      const home = toAddress(match);
-      if (isStandbyValueUnknown) return checkHomeProxy(context, home);
-      const standby = [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)]
-        .map(toAddress)
-        .find(({ region }) => region === context.app.standby);
-      return checkEach(
-        [() => checkStandbyProxy(context, home, standby), () => checkHomeProxy(context, home)],
-        (check) => check(),
-      );
-    }),
+  run: async (context) => {
+    const former = checkEach(context.formerProxies ?? [], (name) => checkFormerProxy(context, name));
+    return (await Promise.all([checkNamedProxies(context), former])).flat();
+  },
 };
+
+const checkNamedProxies = (context: CheckContext): Promise<readonly CheckOutcome[]> =>
+  checkEachEnvReference(context, PROXY_ENDPOINT_PATTERN, ({ match, standbyValue = '', isStandbyValueUnknown }) => {
+    const home = toAddress(match);
+    if (isStandbyValueUnknown) return checkHomeProxy(context, home);
+    const standby = [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)]
+      .map(toAddress)
+      .find(({ region }) => region === context.app.standby);
+    return checkEach([() => checkStandbyProxy(context, home, standby), () => checkHomeProxy(context, home)], (check) =>
+      check(),
+    );
+  });
 
 interface ProxyAddress {
   readonly name: string;
@@ -114,6 +118,21 @@ async function checkHomeProxy(context: CheckContext, home: ProxyAddress): Promis
     `the proxy ${home.name} in ${home.region} points to no database`,
     'a failback registers a rebuilt database, and a read replica only after its promotion. At any other time, register it under Proxies in the RDS console',
   );
+}
+
+/** A promote asks people before it sends users past a proxy that the standby's database had, and that now serves another. */
+async function checkFormerProxy(context: CheckContext, name: string): Promise<readonly CheckOutcome[]> {
+  const region = context.app.standby;
+  const targets = (await ignoreAbsent(readProxyTargets(context, { name, isFurtherEndpoint: false, region }))) ?? [];
+  if (targets.length === 0 || hasOwnDatabase(context, 'standby', targets)) return [];
+  const what = `the standby’s former proxy ${name} points to another database, so the next promote waits for a Skip`;
+  return [
+    warn(
+      `former ${name}`,
+      what,
+      `give that database a proxy of its own. Then remove the target of ${name}, under Proxies in the RDS console`,
+    ),
+  ];
 }
 
 async function checkStandbyProxy(

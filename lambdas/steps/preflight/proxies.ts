@@ -42,7 +42,10 @@ const EXPLANATIONS: Partial<Record<ProxyObserved['leadsTo'], readonly [state: st
     'has no target until the writer has moved',
     'none is needed, but users wait while Muster registers the database',
   ],
-  elsewhere: ['points to another database', 'remove its target, or users will wait for a Skip'],
+  elsewhere: [
+    'points to another database',
+    'if nothing else uses it, remove its target. Otherwise users will wait for a Skip',
+  ],
 };
 
 function toFinding({ health, leadsTo, name }: ProxyObserved, region: string): HomeFinding {

@@ -35,33 +35,35 @@ export const withProxyTargets = <Own, Action extends object>(
     if (operation.plan.proxies === undefined) return step.decide(own, context);
     if (operation.steps.get('promote-database')?.outcome === 'failed') return { do: 'stop' };
 
-    const proxyDecision = decideProxies(proxies, context);
-    return hasSwitches(app) ? combine<Action | RebuildCall>(step.decide(own, context), proxyDecision) : proxyDecision;
+    if (!hasSwitches(app)) return decideProxies(proxies, context, true);
+
+    const switches = step.decide(own, context);
+    return combine<Action | RebuildCall>(switches, decideProxies(proxies, context, switches.do === 'done'));
   },
   perform: (action, context) => (isRegistration(action) ? action.apply() : step.perform(action, context)),
   handleRefusal: (action, failure, context) =>
     isRegistration(action) ? handleProxyRefusal(failure) : step.handleRefusal?.(action, failure, context),
 });
 
-function decideProxies(proxies: Proxies, context: StepContext): Decision<RebuildCall> {
+function decideProxies(proxies: Proxies, context: StepContext, areSwitchesSet: boolean): Decision<RebuildCall> {
   if (proxies === undefined) return waitForEarlierStep('the proxy waits for the new writer');
   if (!proxies.known) return { do: 'wait', why: `the proxy cannot be seen (${proxies.why})`, hasReadFailed: true };
 
   const changes = listRegistrations(proxies.value, context);
   if (changes.length > 0) return { do: 'change', changes, canStall: true };
 
-  // A test write through such a proxy may succeed, so no later step would notice.
-  const stray = proxies.value.find(({ leadsTo }) => leadsTo === 'elsewhere');
-  if (stray !== undefined) {
-    const why = `the proxy ${stray.name} points to another database, which could get users’ writes. Remove its target, and Muster registers the new one. Skip only if the application no longer uses that proxy`;
-    return { do: 'wait', why, every_s: 3, isStalled: true };
-  }
-
   const awaited = proxies.value.filter(({ health, leadsTo }) => leadsTo === 'database' && health !== 'AVAILABLE');
   const causes = awaited.map(({ health, name }) => `the proxy ${name} does not reach the new database (${health})`);
   const isStalled = awaited.some(({ health }) => FAILED_PROXY_REASONS.includes(health));
   const advice = isStalled ? '. Check its secret, and the security groups of both' : '';
   if (awaited.length > 0) return { do: 'wait', why: `${causes.join('; ')}${advice}`, every_s: 3, isStalled };
+
+  // A test write through such a proxy may succeed, so no later step would notice. A Skip ends the whole step, so ask last.
+  const stray = proxies.value.find(({ leadsTo }) => leadsTo === 'elsewhere');
+  if (stray !== undefined && areSwitchesSet) {
+    const why = `the proxy ${stray.name} points to another database, which could get users’ writes. Skip only if the application no longer uses that proxy. If nothing else uses it, remove its target, and Muster registers the new one`;
+    return { do: 'wait', why, every_s: 3, isStalled: true };
+  }
 
   const details = proxies.value.map(
     ({ leadsTo, name }) => `the proxy ${name} ${leadsTo === 'database' ? 'reaches the new database' : 'is gone'}`,

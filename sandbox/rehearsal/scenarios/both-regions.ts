@@ -147,7 +147,7 @@ export function listBothRegionsScenarios(config: Config, application: string): r
       ...common,
       kind: 'promote',
       name: 'both-home-fails',
-      says: `each region runs ${GROWN_COUNT} tasks, ${home} answers 503, and all resolvers lead to ${standby}: it gets the tasks of both`,
+      says: `each region runs ${GROWN_COUNT} tasks, ${home} answers 503, and all resolvers point to ${standby}: it gets the tasks of both`,
       warmUp: (world) => {
         for (const resolver of app.verify.resolvers) world.route53.placeResolver(resolver, standby);
         growBothRegions(world, application);

@@ -16,7 +16,7 @@ const atMaintenance: NonNullable<Scenario['config']> = (config) =>
 
 export const blueGreenDeployed: Scenario = {
   name: 'blue-green-deployed',
-  says: 'the last blue/green deployment moved the tasks to another target group than muster.yaml names: users are led there',
+  says: 'the last blue/green deployment moved the tasks to another target group than muster.yaml names: users are sent there',
   application: 'shop',
   config: atMaintenance,
   changes: { blueGreen: ['web'] },

@@ -37,7 +37,7 @@ export const plannedTravelsEarly: Scenario = {
 export const failoverCancelledEarly: Scenario = {
   ...own,
   name: 'failover-cancelled-early',
-  says: 'users were led early, home comes back and Aurora gives the failover up: they are led home again',
+  says: 'users were sent early, home comes back and Aurora gives the failover up: they are sent home again',
   disaster: (world) => {
     world.lose(HOME);
     world.services.rds.faults.turnOn('failover-cancelled', { after_ms: 150_000 });
@@ -58,7 +58,7 @@ export const failoverCancelledEarly: Scenario = {
 export const diedWithUsersLedEarly: Scenario = {
   ...failoverCancelledEarly,
   name: 'died-with-users-led-early',
-  says: 'users were led early, the execution dies, and Aurora gives the failover up: the reconciler leads them home again',
+  says: 'users were sent early, the execution dies, and Aurora gives the failover up: the reconciler sends them home again',
   people: async (world, script) => {
     await byTwo(world, script);
     await watchFor(world, 'users to be led early', () => isLed(world));
@@ -75,7 +75,7 @@ export const diedWithUsersLedEarly: Scenario = {
 export const homeWakesWhileFailingOver: Scenario = {
   ...own,
   name: 'home-wakes-while-failing-over',
-  says: 'users were led early, and home comes back while Aurora works: it is kept quiet, and users stay in the standby',
+  says: 'users were sent early, and home comes back while Aurora works: it is kept quiet, and users stay in the standby',
   disaster: (world) => {
     world.lose(HOME);
     world.environment.fix('rds.failover', 400_000);
@@ -91,7 +91,7 @@ export const homeWakesWhileFailingOver: Scenario = {
 export const failoverHangsEarly: Scenario = {
   ...own,
   name: 'failover-hangs-early',
-  says: 'users were led early, and the failover never ends: people decide to detach the standby',
+  says: 'users were sent early, and the failover never ends: people decide to detach the standby',
   disaster: (world) => {
     world.lose(HOME);
     world.services.rds.faults.turnOn('failover-hangs', {});

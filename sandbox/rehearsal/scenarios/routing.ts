@@ -48,31 +48,31 @@ const blogLost = (name: string, shape: RecordShape, says: string): Scenario => (
 export const weightedHomeLost = blogLost(
   'weighted-home-lost',
   'weighted',
-  'home is lost, and weighted records lead to it: they lead to the standby, and home returns without users',
+  'home is lost, and weighted records point to it: they point to the standby, and home returns without users',
 );
 
 export const latencyHomeLost = blogLost(
   'latency-home-lost',
   'latency',
-  'home is lost, and latency records lead to both regions: home’s lead to the standby, and home returns without users',
+  'home is lost, and latency records point to both regions: home’s point to the standby, and home returns without users',
 );
 
 export const cnameHomeLost = blogLost(
   'cname-home-lost',
   'cname',
-  'home is lost, and a CNAME leads to it: it leads to the standby, and home returns without users',
+  'home is lost, and a CNAME points to it: it points to the standby, and home returns without users',
 );
 
 export const staticPageHomeLost = blogLost(
   'static-page-home-lost',
   'failover-page',
-  'home is lost, and SECONDARY is a maintenance page: PRIMARY leads to the standby, without home’s failing health check',
+  'home is lost, and SECONDARY is a maintenance page: PRIMARY points to the standby, without home’s failing health check',
 );
 
 export const weightedPageHomeLost = blogLost(
   'weighted-page-home-lost',
   'weighted-page',
-  'home is lost, and a maintenance page has the weight 0: home’s set leads to the standby, without its failing health check',
+  'home is lost, and a maintenance page has the weight 0: home’s set points to the standby, without its failing health check',
 );
 
 const shopLost = (name: string, shape: RecordShape, says: string): Scenario => ({
@@ -170,7 +170,7 @@ const planned = (world: World, script: Script): Promise<void> =>
 
 export const pairPlanned: Scenario = {
   name: 'pair-planned',
-  says: 'a planned move of a name with the usual failover pair: PRIMARY leads to the standby, without home’s health check',
+  says: 'a planned move of a name with the usual failover pair: PRIMARY points to the standby, without home’s health check',
   application: 'shop',
   config: byRecords,
   changes: { records: { shop: 'failover' } },

@@ -8,7 +8,7 @@ test.each([
   ],
   [
     'users meet no region no-application; jobs runs in us-east-1 and us-west-2',
-    'DNS leads to no application; jobs runs in us-east-1 and us-west-2',
+    'DNS points to no application; jobs runs in us-east-1 and us-west-2',
   ],
   ['those of api.example.com meet us-east-1 application-fault', 'at api.example.com, all requests fail in us-east-1'],
 ])('the timeline explains "%s"', (shorthand, sentence) => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { CheckContext } from '../../../core/checks/check.ts';
 import { runCheck } from '../../../core/checks/run.ts';
 import { databaseProxiesCheck } from '../../../core/readiness/checks/database-proxies.ts';
-import { checkAccount } from './account.ts';
+import { type AccountSetup, checkAccount } from './account.ts';
 import { EMPTY_REPLICA_PROXY } from './dead-ends.ts';
 
 test.each<[string, Partial<CheckContext>, string]>([
@@ -15,4 +15,16 @@ test.each<[string, Partial<CheckContext>, string]>([
     runCheck(databaseProxiesCheck, { ...context, ...facts }),
   );
   expect(outcomes.filter((one) => one.verdict !== 'pass')).toMatchObject([{ verdict }]);
+});
+
+test.each([
+  ['wiki', [expect.objectContaining({ verdict: 'warn', what: expect.stringContaining('waits for a Skip') })]],
+  ['shop-usw2', []],
+])('a remembered proxy that no variable names, and that points to %s', async (RdsResourceId, expected) => {
+  const plant: AccountSetup['plant'] = ({ rds }) =>
+    rds.seedProxy('us-west-2', 'pool', 'available', [], [{ Type: 'TRACKED_CLUSTER', RdsResourceId }]);
+  const outcomes = await checkAccount({ plant }, (context) =>
+    runCheck(databaseProxiesCheck, { ...context, formerProxies: ['pool', 'deleted'] }),
+  );
+  expect(outcomes.filter((one) => one.verdict !== 'pass')).toEqual(expected);
 });
