@@ -12,7 +12,7 @@ import type { HomeChange } from '../plan/placement/home.ts';
 import type { UsersObserved } from '../plan/placement/users.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { StandbyJobs } from '../plan/standby-jobs.ts';
-import type { Terms } from '../plan/terms.ts';
+import type { StoredTerms } from '../plan/terms.ts';
 import type { TrafficWait } from '../plan/traffic-wait.ts';
 import type { FenceLiftCause, FenceState } from './fence.ts';
 import type { GroupRequest } from './group-request.ts';
@@ -49,7 +49,7 @@ export interface EventData {
     /** The secret that only the plan's dialog contains. Older events lack it. */
     readonly nonce?: string;
     /** The configuration that applies to the operation's steps, votes and messages until the operation ends. */
-    readonly terms: Terms;
+    readonly terms: StoredTerms;
     /** The version of Muster that planned the operation. */
     readonly tool: string;
     /** What was known of the standby's readiness. Left out if the plan does not move there. */

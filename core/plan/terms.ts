@@ -30,7 +30,7 @@ export interface Terms {
  * 0.13.0 and 0.14.0 stored the services of the kind `lambda` outside `app`. `parseStoredEvent` must not move them,
  * because the plan carries the hash of the terms as they were stored.
  */
-interface OldTerms extends Terms {
+export interface StoredTerms extends Terms {
   readonly lambdaServices?: ApplicationConfig['services'];
   /** The names of all services in the order of muster.yaml, on which a plan's hash depends. */
   readonly serviceOrder?: readonly string[];
@@ -82,10 +82,10 @@ export function createTerms(config: Config, kind: OperationKind, application: st
 /** The plan carries this hash, so that a vote on the plan is also a vote on its terms. */
 export const hashTerms = (terms: Terms, digest: Digest): string => digest(toCanonicalJson(terms));
 
-/** Returns whether both are equal, whatever the order of their keys. A draft from before an upgrade has `OldTerms`. */
+/** Returns whether both are equal, whatever the order of their keys. One may be from before an upgrade. */
 export const areSameTerms = (left: Terms, right: Terms): boolean => toComparable(left) === toComparable(right);
 
-function toComparable(terms: OldTerms): string {
+function toComparable(terms: StoredTerms): string {
   const { lambdaServices: _services, serviceOrder: _order, ...rest } = terms;
   const app = getApprovedApp({ request: { terms } });
   return toCanonicalJson({ ...rest, ...(app && { app }) });
@@ -104,7 +104,7 @@ export const getApprovedAppOr = (fallbackApp: ApplicationConfig, holder: HasTerm
 
 /** Returns the application as it was approved. Undefined for the self-test, which has none. */
 export function getApprovedApp({ request }: HasTerms): ApplicationConfig | undefined {
-  const { app: stored, lambdaServices, restartsByDefault, serviceOrder = [] }: OldTerms = request.terms;
+  const { app: stored, lambdaServices, restartsByDefault, serviceOrder = [] }: StoredTerms = request.terms;
   const app = stored && restartsByDefault ? { ...stored, restartTasks: undefined } : stored;
   if (app === undefined || lambdaServices === undefined) return app;
 

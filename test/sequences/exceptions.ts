@@ -66,7 +66,7 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     name: 'lag-read-fails',
     excuses: ['approval-is-needed'],
-    source: [DATABASES, 'as lost unless the lag shows that they were replicated'],
+    source: ['docs/internals/decisions/moves.md', 'as lost unless the lag shows that they were replicated'],
     example: 'late-workers/5xx one-read-fails',
     applies: ({ path }) => path.includes('one-read-fails'),
   },
