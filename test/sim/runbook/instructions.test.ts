@@ -8,7 +8,7 @@ import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { workers } from '../../../sandbox/rehearsal/scenarios/workers.ts';
 import { keepAwsLoaded } from '../../warm-aws.ts';
 import { hasCli, openTerminal } from '../aws-terminal.ts';
-import { TRAFFIC_VARIANTS } from '../unwatched-world.ts';
+import { SCRIPTED_VARIANTS } from '../unwatched-world.ts';
 
 keepAwsLoaded();
 
@@ -78,7 +78,7 @@ describe.runIf(hasCli)(
       ).toContain(arn);
     });
 
-    test.each(TRAFFIC_VARIANTS)(
+    test.each(SCRIPTED_VARIANTS)(
       'the runbook’s commands move users to the standby and back with the strategy `%s`',
       async (_, variant) => {
         const { page, app, type, read, locateUsers } = await openTerminal(variant);

@@ -11,7 +11,7 @@ import { addIdleTargetGroup } from '../../../sandbox/world/idle-target-group.ts'
 import { withZoneRole } from '../../../sandbox/world/zone-role.ts';
 import { keepAwsLoaded } from '../../warm-aws.ts';
 import { hasCli, openTerminal } from '../aws-terminal.ts';
-import { type ShopVariant, TRAFFIC_VARIANTS } from '../unwatched-world.ts';
+import { SCRIPTED_VARIANTS, type ShopVariant } from '../unwatched-world.ts';
 
 keepAwsLoaded();
 
@@ -28,14 +28,14 @@ async function openScripts(variant: ShopVariant, changeFile = (config: Config): 
   return { ...terminal, call, readSets: () => recordsOf(world, shop, world.clock.now_ms()) };
 }
 
-const getVariant = (name: string) => TRAFFIC_VARIANTS.find(([title]) => title === name)?.[1] as ShopVariant;
+const getVariant = (name: string) => SCRIPTED_VARIANTS.find(([title]) => title === name)?.[1] as ShopVariant;
 
 const IN_ANOTHER_ACCOUNT: ShopVariant = {
   config: (config) => withZoneRole(getVariant('record, cname').config(config)),
 };
 
 describe.runIf(hasCli)('traffic moves by the runbook scripts (run only where `aws` is installed)', () => {
-  test.each([...TRAFFIC_VARIANTS, ['record, in another account', IN_ANOTHER_ACCOUNT] as const])(
+  test.each([...SCRIPTED_VARIANTS, ['record, in another account', IN_ANOTHER_ACCOUNT] as const])(
     'the runbook scripts move users to the standby and back with the strategy `%s`',
     async (_, variant) => {
       const { app, call, locateUsers, readSets } = await openScripts(variant);
