@@ -33,7 +33,7 @@ const STEPS: Readonly<Record<string, RegExp>> = {
   'Write the runbooks again.': /run npx --no-install muster runbook/,
   'Update scripts that read `--json`.': POINTER,
   'If a script runs `discover` beside a `muster.yaml`,': POINTER,
-  "If a policy limits Muster's roles or your own,": /first allow events:ListEventBuses/,
+  "If a policy limits Muster's roles or your own,": /first allow lambda:GetFunction, events:ListEventBuses/,
   'Deploy each `Access-*` before `Muster`,': /deploy Access-444455556666 before Muster/,
 };
 
