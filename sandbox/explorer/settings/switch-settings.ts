@@ -23,7 +23,8 @@ export const SWITCH_SETTINGS = {
   /** Routes users with a switch driver instead of the default strategy `stop`. */
   trafficDriver: {
     values: [...repeatNone(4), ...Object.keys(TRAFFIC_DRIVERS)],
-    fits: (_: unknown, { traffic, group, neighbour }: Setup) => (traffic ?? group ?? neighbour) === undefined,
+    fits: (value: unknown, { traffic, group, neighbour, anotherAccount }: Setup) =>
+      (traffic ?? group ?? neighbour) === undefined && (value !== 'cloudflare' || anotherAccount === undefined),
     configure: (config: Config, value: unknown) => TRAFFIC_DRIVERS[value as keyof typeof TRAFFIC_DRIVERS](config),
   },
   /** Cloudflare's proxy hides the records' targets. */

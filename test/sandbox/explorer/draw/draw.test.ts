@@ -182,9 +182,9 @@ test('drawRuns returns only runs that have all the requested features', () => {
 });
 
 test('the explorer generates valid configurations', () => {
-  for (const { seed, setup } of [...ciRuns, ...entranceRuns, ...teamRuns, ...lambdaRuns].filter(
-    (_, nth) => nth % 5 === 0,
-  )) {
+  const sample = [...entranceRuns, ...teamRuns, ...lambdaRuns].filter((_, nth) => nth % 5 === 0);
+  // CI's runs have every allowed pair of settings.
+  for (const { seed, setup } of [...ciRuns, ...sample]) {
     const text = stringify(unbindSwitchFunctions(withoutApplicationNames(configOf(example, setup))), {
       aliasDuplicateObjects: false,
     });
