@@ -1,4 +1,4 @@
-import type { Stream } from '../../core/base/streams.ts';
+import { createStreamNames, parseStream, type Stream } from '../../core/base/streams.ts';
 import type { LedgerRecord } from '../../core/events/events.ts';
 import { type LedgerTable, parseLedgerRecord } from './ledger-table.ts';
 
@@ -20,7 +20,10 @@ const MAX_BATCH_KEYS = 100;
 /** Reads streams from the table, fetching only the records that are not cached. */
 export interface StreamReader {
   read(stream: Stream): Promise<StreamRecords>;
-  /** Reads several streams. Cached streams with few new records share one DynamoDB call. */
+  /**
+   * Reads several streams. Cached streams with few new records share one DynamoDB call. An operation's votes include
+   * all that its decisions have counted.
+   */
   readAll(streams: readonly Stream[]): Promise<readonly StreamRecords[]>;
   /** Caches `records`, unless a concurrent read has cached more. Returns the longer of the two lists. */
   remember(stream: Stream, records: StreamRecords): StreamRecords;
@@ -66,14 +69,27 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
   const readAll = async (streams: readonly Stream[]): Promise<readonly StreamRecords[]> => {
     const cachedStreams = streams.filter((stream) => cache.has(stream)).slice(0, MAX_BATCH_KEYS / READ_AHEAD_COUNT);
     const pendingTails = cachedStreams.length < 2 ? undefined : readTails(cachedStreams);
-    return Promise.all(
-      streams.map(async (stream) =>
-        cachedStreams.includes(stream) ? ((await pendingTails)?.get(stream) ?? read(stream)) : read(stream),
-      ),
-    );
+    const readWithTails = async (stream: Stream): Promise<StreamRecords> =>
+      (cachedStreams.includes(stream) ? (await pendingTails)?.get(stream) : undefined) ?? read(stream);
+    const found = new Map(await Promise.all(streams.map(async (one) => [one, await readWithTails(one)] as const)));
+
+    // The streams are not read at one instant. A decision without its last vote would look like a forged one.
+    return Promise.all(streams.map((one) => (lacksCountedVotes(one, found) ? read(one) : (found.get(one) ?? []))));
   };
 
   return { read, readAll, remember };
 }
 
 const getNextSeq = (records: StreamRecords): number => (records.at(-1)?.event.seq ?? 0) + 1;
+
+/** Returns whether `stream` has an operation's votes, and ends before a vote that one of its decisions counted. */
+function lacksCountedVotes(stream: Stream, found: StreamCache): boolean {
+  const parsed = parseStream(stream);
+  if (parsed?.kind !== 'vote') return false;
+
+  const nextSeq = getNextSeq(found.get(stream) ?? []);
+  const operationRecords = found.get(createStreamNames(parsed.region).op(parsed.name)) ?? [];
+  return operationRecords.some(
+    ({ event }) => event.type === 'approval-decided' && (event.data.votes?.seq ?? 0) >= nextSeq,
+  );
+}

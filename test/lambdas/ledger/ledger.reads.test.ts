@@ -149,6 +149,41 @@ describe('cached ledger reads', () => {
     const [second = []] = await ledger.readAll(three(ledger));
     expect(notes(second)).toEqual(['one', 'two']);
   });
+
+  test.each([
+    ['in one batch', 0, true],
+    ['in a batch and a query', 2, true],
+    ['in queries', 0, false],
+  ])('a decision that is read %s comes with the vote that arrived meanwhile', async (_, noteCount, isCached) => {
+    const [ledger, other] = [createLedger(ENVIRONMENT), createLedger(ENVIRONMENT)];
+    if (isCached) await ledger.readAll(three(ledger));
+    for (let nth = 0; nth < noteCount; nth += 1) await say(other, 'news');
+    const { appended } = await other.append(other.vote(ID), () => noted('the last vote'));
+    await other.append(other.op(ID), () => ({
+      type: 'approval-decided',
+      by: 'muster',
+      data: { round: 1, decision: 'approved', by: [], votes: { seq: 1, mac: appended.mac } },
+    }));
+
+    // DynamoDB read the votes first, just before that vote was written.
+    const send = vi.mocked(DynamoDBClient.prototype.send);
+    const real = send.getMockImplementation();
+    let isEarly = true;
+    send.mockImplementation(async (command) => {
+      const answer = await real(command);
+      const items = answer.Items ?? answer.Responses[ENVIRONMENT.ledgerTableName];
+      const index = items.findIndex(({ stream }) => stream.S === ledger.vote(ID));
+      if (isEarly && index >= 0) {
+        items.splice(index, 1);
+        isEarly = false;
+      }
+      return answer;
+    });
+
+    const [op, votes] = await ledger.readAll(three(ledger));
+    expect([isEarly, notes(op).at(-1), notes(votes)]).toEqual([false, 'approval-decided', ['the last vote']]);
+    expect(await costOf(() => ledger.readAll(three(ledger)))).toEqual(['BatchGetItem']);
+  });
 });
 
 describe('an append to a known stream', () => {
