@@ -1,4 +1,5 @@
 import { getAccessStackName, listOtherAccounts } from '../../core/base/access.ts';
+import { listFurtherEntrances } from '../../core/base/config/entrances.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { mayMove } from '../../core/base/mode.ts';
 import { listTablePartners } from '../../core/config/table-partners.ts';
@@ -103,6 +104,8 @@ function listNewActions(config: Config): readonly string[] {
     apps.some(registersProxies) && 'rds:RegisterDBProxyTargets',
     apps.some(restartsByDefault) &&
       'ecs:UpdateService, ecs:StopTask, ecs:DescribeServices, ecs:ListTasks, ecs:DescribeTasks and elasticloadbalancing:DescribeTargetHealth',
+    apps.some((app) => restartsByDefault(app) && listFurtherEntrances(app.traffic).length > 0) &&
+      'elasticloadbalancing:DescribeLoadBalancers and elasticloadbalancing:DescribeTargetGroups',
     apps.some(enablesRules) && 'events:EnableRule, events:DescribeRule and events:ListRuleNamesByTarget',
   ].filter((actions) => typeof actions === 'string');
 }

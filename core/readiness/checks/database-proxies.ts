@@ -124,15 +124,13 @@ async function checkHomeProxy(context: CheckContext, home: ProxyAddress): Promis
 async function checkFormerProxy(context: CheckContext, name: string): Promise<readonly CheckOutcome[]> {
   const region = context.app.standby;
   const targets = (await ignoreAbsent(readProxyTargets(context, { name, isFurtherEndpoint: false, region }))) ?? [];
-  if (targets.length === 0 || hasOwnDatabase(context, 'standby', targets)) return [];
+  const target = targets.find(({ Type }) => Type === 'TRACKED_CLUSTER') ?? targets[0];
+  if (target === undefined || hasOwnDatabase(context, 'standby', targets)) return [];
+
+  const kind = target.Type === 'TRACKED_CLUSTER' ? 'cluster' : 'instance';
+  const command = `aws rds deregister-db-proxy-targets --region ${region} --db-proxy-name ${name} --db-${kind}-identifiers ${target.RdsResourceId}`;
   const what = `the standby’s former proxy ${name} points to another database, so the next promote waits for a Skip`;
-  return [
-    warn(
-      `former ${name}`,
-      what,
-      `give that database a proxy of its own. Then remove the target of ${name}, under Proxies in the RDS console`,
-    ),
-  ];
+  return [warn(`former ${name}`, what, `give that database a proxy of its own. Then run ${command}`)];
 }
 
 async function checkStandbyProxy(

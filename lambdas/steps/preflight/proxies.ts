@@ -44,7 +44,7 @@ const EXPLANATIONS: Partial<Record<ProxyObserved['leadsTo'], readonly [state: st
   ],
   elsewhere: [
     'points to another database',
-    'if nothing else uses it, remove its target. Otherwise users will wait for a Skip',
+    'if nothing else uses it, remove its target with aws rds deregister-db-proxy-targets. Otherwise users will wait for a Skip',
   ],
 };
 

@@ -61,7 +61,7 @@ function decideProxies(proxies: Proxies, context: StepContext, areSwitchesSet: b
   // A test write through such a proxy may succeed, so no later step would notice. A Skip ends the whole step, so ask last.
   const stray = proxies.value.find(({ leadsTo }) => leadsTo === 'elsewhere');
   if (stray !== undefined && areSwitchesSet) {
-    const why = `the proxy ${stray.name} points to another database, which could get users’ writes. Skip only if the application no longer uses that proxy. If nothing else uses it, remove its target, and Muster registers the new one`;
+    const why = `the proxy ${stray.name} points to another database, which could get users’ writes. Skip only if the application no longer uses that proxy. If nothing else uses it, remove its target with aws rds deregister-db-proxy-targets, and Muster registers the new one`;
     return { do: 'wait', why, every_s: 3, isStalled: true };
   }
 

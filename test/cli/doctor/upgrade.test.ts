@@ -6,6 +6,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { VERSION } from '../../../core/base/version.ts';
 import { ELSEWHERE } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
 import { changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
+import { withEntrances } from '../../../sandbox/rehearsal/scenarios/entrances.ts';
 import { clientError, type FakeAwsAnswer, fakeAws } from '../../lambdas/aws.ts';
 import { buildShape, type ShapeWord } from '../../sim/stories/shape.ts';
 
@@ -96,7 +97,7 @@ test('an application in another account gets its stack named', async () => {
 });
 
 test('a file with every part gets the IAM actions of the changelog’s table', async () => {
-  const config = buildShape(['aurora', 'ecs', 'rule', 'default-restart']);
+  const config = withEntrances(1)(buildShape(['aurora', 'ecs', 'rule', 'default-restart']));
   const listActions = (text = '') => [...new Set(text.match(/\b[a-z0-9]+:[A-Z]\w+/g))].sort();
   const table = /### New IAM actions\n(.*?)\n\n/s.exec(readFileSync('CHANGELOG.md', 'utf8'))?.[1];
   const step = (await check(config)).find(({ what }) => what.includes('new IAM actions'));
