@@ -36,6 +36,12 @@ async function type({ world }: Story, line: string, options = {}): Promise<strin
   return (await new TerminalUser(world, 'arn:aws:iam::111122223333:user/ana').type(line, options)).out;
 }
 
+async function readVerdict(story: Story): Promise<string> {
+  await story.wait(1.5);
+  await story.world.lambda.invoke('us-west-2', 'muster-readiness', {});
+  return JSON.parse(await type(story, 'readiness shop', { json: true })).applications[0].verdict.answer;
+}
+
 function startWork(story: Story): Work {
   story.work = new Work(story.world, story.app);
   return story.work;
@@ -149,11 +155,6 @@ test('a file that lacks a rule which is off in the standby is not ready, until i
     ...config,
     applications: buildShape(['no-db', 'lambda', 'table', 'failover']).applications,
   });
-  const readVerdict = async (story: Story): Promise<string> => {
-    await story.wait(1.5);
-    await story.world.lambda.invoke('us-west-2', 'muster-readiness', {});
-    return JSON.parse(await type(story, 'readiness shop', { json: true })).applications[0].verdict.answer;
-  };
 
   const brokenRules = await tellStory(
     buildShape([...SERVERLESS, 'failover']),
@@ -171,5 +172,25 @@ test('a file that lacks a rule which is off in the standby is not ready, until i
     },
     { redeploys: withoutRule },
   );
+  expect(brokenRules).toEqual([]);
+});
+
+test('a rule that the standby lacks is not ready, until it is deployed there under any name', CORE, async () => {
+  const config = buildShape(['no-db', 'lambda', 'table']);
+  const brokenRules = await tellStory(config, async (story) => {
+    const { service } = story.world.services.eventbridge;
+    const deployRule = async (region: string, Name: string, target: string): Promise<void> => {
+      const Targets = [{ Id: 'function', Arn: `arn:aws:lambda:${region}:111122223333:function:${target}` }];
+      await story.callByHand(region, service, 'PutRule', { Name, EventPattern: '{"source":["orders"]}' });
+      await story.callByHand(region, service, 'PutTargets', { Rule: Name, Targets });
+    };
+
+    await deployRule('us-east-2', 'placed-1A2B', 'shop-write-a');
+    expect(await readVerdict(story)).toBe('not-ready');
+    expect(story.readSlack()).toContain('he rule placed-1A2B in us-east-2 has no counterpart in us-west-2');
+
+    await deployRule('us-west-2', 'placed-3C4D', 'shop-write-b');
+    expect(await readVerdict(story)).toBe('ready');
+  });
   expect(brokenRules).toEqual([]);
 });
