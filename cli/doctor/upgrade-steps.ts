@@ -100,7 +100,7 @@ function listNewActions(config: Config): readonly string[] {
   return [
     'lambda:GetFunction, events:ListEventBuses, events:ListRules, events:ListTargetsByRule and elasticloadbalancing:DescribeTargetGroupAttributes',
     apps.some(hasDatabase) &&
-      'rds:DescribeDBProxies, rds:DescribeDBProxyTargets, rds:DescribeGlobalClusters, rds:DescribeDBClusters, rds:DescribeDBInstances and cloudwatch:GetMetricData',
+      'rds:DescribeDBProxies, rds:DescribeDBProxyTargets, rds:DescribeGlobalClusters, rds:DescribeDBClusters and rds:DescribeDBInstances',
     apps.some(registersProxies) && 'rds:RegisterDBProxyTargets',
     apps.some(restartsByDefault) &&
       'ecs:UpdateService, ecs:StopTask, ecs:DescribeServices, ecs:ListTasks, ecs:DescribeTasks and elasticloadbalancing:DescribeTargetHealth',

@@ -18,20 +18,18 @@ const toEveryArn = (type: string, databaseArns: readonly string[]): readonly str
   ...new Set(databaseArns.map((arn) => arn.replace(/(cluster|db):[^:]+$/, `${type}:*`))),
 ];
 
-export function allowReadProxies(
-  deployment: DeploymentTarget,
-  sides: readonly Side[] = SIDES,
-  isForFollower = false,
-): readonly Grant[] {
-  const databases = listDatabaseArns(deployment, sides, isForFollower);
-  return grantIfAnyResource({
+const allowDescribe = (actions: readonly string[], databases: readonly string[]): readonly Grant[] =>
+  grantIfAnyResource({
     sid: 'SeeProxies',
-    actions: ['rds:DescribeDBProxies', 'rds:DescribeDBProxyTargets'],
+    actions,
     isReadOnly: true,
     resources: [...toEveryArn('db-proxy', databases), ...toEveryArn('target-group', databases)],
     wildcardReason,
   });
-}
+
+/** The rights to find the proxies that lead to a database. */
+export const allowReadProxies = (deployment: DeploymentTarget, sides: readonly Side[] = SIDES): readonly Grant[] =>
+  allowDescribe(['rds:DescribeDBProxies', 'rds:DescribeDBProxyTargets'], listDatabaseArns(deployment, sides, false));
 
 /** The Service Authorization Reference requires the proxy's target group. It also lists an instance, but no cluster. */
 export function allowRegisterProxies(
@@ -41,7 +39,7 @@ export function allowRegisterProxies(
 ): readonly Grant[] {
   const databases = listDatabaseArns(deployment, sides, isForFollower);
   return [
-    ...allowReadProxies(deployment, sides, isForFollower),
+    ...allowDescribe(['rds:DescribeDBProxyTargets'], databases),
     ...grantIfAnyResource({
       sid: 'RegisterProxies',
       actions: ['rds:RegisterDBProxyTargets'],
