@@ -4,6 +4,7 @@ import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolat
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { getShopScenario } from '../sim/both-regions.ts';
 import { BLOG_DRILL_SCENARIO } from './blog-drill-scenario.ts';
+import { DATABASE_SCENARIOS } from './database-scenarios.ts';
 import {
   READINESS_AFTER_ROTATION_SCENARIO,
   READINESS_OF_CONTROLS_SCENARIO,
@@ -37,6 +38,7 @@ const VARIED = [
 export const UNPLAYED_SCENARIOS: readonly Scenario[] = [
   ...LISTED.filter(({ name }) => VARIED.includes(name)),
   BLOG_DRILL_SCENARIO,
+  ...DATABASE_SCENARIOS,
   READINESS_SCENARIO,
   READINESS_OF_CONTROLS_SCENARIO,
   READINESS_AFTER_ROTATION_SCENARIO,

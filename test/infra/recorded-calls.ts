@@ -104,7 +104,7 @@ function ofSources(): string {
   if (sourcesDigest !== undefined) return sourcesDigest;
   const hash = createHash('sha256');
   for (const { path, text } of listSources()) {
-    if (/^(sandbox\/|core\/|test\/infra\/(recorded-calls|[\w-]+-rights|[\w-]+-scenario)\.ts$)/.test(path))
+    if (/^(sandbox\/|core\/|test\/infra\/(recorded-calls|[\w-]+-rights|[\w-]+-scenarios?)\.ts$)/.test(path))
       hash.update(`${path}\n${text}`);
   }
   sourcesDigest = hash.digest('hex');
