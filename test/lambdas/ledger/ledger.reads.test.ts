@@ -162,16 +162,18 @@ describe('cached ledger reads', () => {
     await other.append(other.op(ID), () => ({
       type: 'approval-decided',
       by: 'muster',
-      data: { round: 1, decision: 'approved', by: [], votes: { seq: 1, mac: appended.mac } },
+      data: { round: 1, decision: 'approved', by: [], votes: { seq: 1, mac: appended?.mac ?? '' } },
     }));
 
     // DynamoDB read the votes first, just before that vote was written.
     const send = vi.mocked(DynamoDBClient.prototype.send);
-    const real = send.getMockImplementation();
+    type Items = { readonly stream: { readonly S: string } }[];
+    type Answer = { readonly Items?: Items; readonly Responses?: Record<string, Items> };
+    const real = send.getMockImplementation() as unknown as (command: unknown) => Promise<Answer>;
     let isEarly = true;
     send.mockImplementation(async (command) => {
       const answer = await real(command);
-      const items = answer.Items ?? answer.Responses[ENVIRONMENT.ledgerTableName];
+      const items = answer.Items ?? answer.Responses?.[ENVIRONMENT.ledgerTableName] ?? [];
       const index = items.findIndex(({ stream }) => stream.S === ledger.vote(ID));
       if (isEarly && index >= 0) {
         items.splice(index, 1);
@@ -180,7 +182,7 @@ describe('cached ledger reads', () => {
       return answer;
     });
 
-    const [op, votes] = await ledger.readAll(three(ledger));
+    const [op = [], votes = []] = await ledger.readAll(three(ledger));
     expect([isEarly, notes(op).at(-1), notes(votes)]).toEqual([false, 'approval-decided', ['the last vote']]);
     expect(await costOf(() => ledger.readAll(three(ledger)))).toEqual(['BatchGetItem']);
   });

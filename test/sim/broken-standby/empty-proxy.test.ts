@@ -29,16 +29,15 @@ test.each([
   expect(outcomes.filter((one) => one.verdict !== 'pass')).toEqual(expected);
 });
 
-const MEMBER = { Type: 'RDS_INSTANCE', RdsResourceId: 'wiki-1' };
+const MEMBER = { Type: 'RDS_INSTANCE', RdsResourceId: 'wiki-1' } as const;
 test.each([
   ['--db-instance-identifiers wiki-1', [MEMBER]],
   ['--db-cluster-identifiers wiki', [MEMBER, { Type: 'TRACKED_CLUSTER', RdsResourceId: 'wiki' }]],
-])('the command that frees a remembered proxy ends with %s', async (flag, targets) => {
+] as const)('the command that frees a remembered proxy ends with %s', async (flag, targets) => {
   const plant: AccountSetup['plant'] = ({ rds }) => rds.seedProxy('us-west-2', 'pool', 'available', [], targets);
   const outcomes = await checkAccount({ plant }, (context) =>
     runCheck(databaseProxiesCheck, { ...context, formerProxies: ['pool'] }),
   );
-  expect(outcomes.find(({ verdict }) => verdict === 'warn')?.fix.split('Then run ')[1]).toBe(
-    `aws rds deregister-db-proxy-targets --region us-west-2 --db-proxy-name pool ${flag}`,
-  );
+  const command = `aws rds deregister-db-proxy-targets --region us-west-2 --db-proxy-name pool ${flag}`;
+  expect(outcomes).toContainEqual(expect.objectContaining({ fix: expect.stringMatching(`${command}$`) }));
 });

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { findSeparation } from '../../../core/operation/groups/partner-wait.ts';
-import { denyCalls } from '../../../sandbox/explorer/faults/denied-calls.ts';
+import { DENIED_CALLS, denyCalls } from '../../../sandbox/explorer/faults/denied-calls.ts';
+import type { Trouble } from '../../../sandbox/explorer/stage.ts';
 import { findCounter, startCounter } from '../../../sandbox/explorer/truth/counter.ts';
 import { hasField } from '../../../sandbox/rehearsal/seen.ts';
 import type { ShapeWord } from '../stories/shape.ts';
@@ -15,16 +16,16 @@ const DNS_CHANGE = 'shop us-east-1 route-53:ChangeResourceRecordSets';
 const WAY = 'To lose nothing, bring blog back first: `/dr failback blog`.';
 const LOSS = `An abort loses updates: blog shares a table and has left for ${STANDBY}, and these users would write in ${HOME}.`;
 
-/** The group is promoted while AWS denies one call. */
+/** The group is promoted while AWS denies one call, which is named or chosen by a trouble. */
 function play(
   config: Config,
-  call: string,
+  call: string | Trouble | undefined,
   tell: (partners: Partners, story: Story, heal: () => void) => Promise<void>,
 ) {
   return playPartners({ config, changes: {} }, async (partners, story) => {
     startCounter(story.world, story.app);
     await story.wait(3);
-    const heal = await story.begin('denial', denyCalls(call));
+    const heal = await story.begin('denial', typeof call === 'string' ? denyCalls(call) : call);
     await partners.promoteAll();
     await tell(partners, story, heal);
   });
@@ -93,17 +94,20 @@ test('a Retry that succeeds does not move users while their partner returns', ()
     await expectBothAtHome(partners);
   }));
 
-// The shop makes its call first. If that is refused, the blog never leaves.
+// Either may make its call first. If that one is refused, the other never leaves.
 test('the way back works if AWS refuses the second of two switchovers', () =>
-  play(buildSharedTable(DATABASE, DATABASE), `blog ${HOME} rds:SwitchoverGlobalCluster`, async (partners, story) => {
-    await awaitSeparation(partners, 'blog');
-    expect(story.readSlack()).toContain(WAY.replaceAll('blog', 'shop'));
+  play(buildSharedTable(DATABASE, DATABASE), DENIED_CALLS['call-denied:database-2'], async (partners, story) => {
+    const isLeftBehind = (name: string) => findSeparation(partners.getMove(name))?.isAhead;
+    await partners.waitUntil(() => isLeftBehind('shop') || isLeftBehind('blog'));
+    const [first, second] = isLeftBehind('blog') ? ['shop', 'blog'] : ['blog', 'shop'];
+    await story.wait(0.2);
+    expect(story.readSlack()).toContain(WAY.replaceAll('blog', first));
 
-    await partners.awaitPause('shop');
-    await failBack(partners, 'shop');
-    await partners.waitUntil(() => partners.getMove('shop').ended);
-    // The blog has stopped nothing, and its abort no longer needs a second approver.
-    await story.look('abort blog');
+    await partners.awaitPause(first);
+    await failBack(partners, first);
+    await partners.waitUntil(() => partners.getMove(first).ended);
+    // The second has stopped nothing, and its abort no longer needs a second approver.
+    await story.look(`abort ${second}`);
     await expectBothAtHome(partners);
   }));
 
