@@ -143,6 +143,9 @@ export const unlistedRulesCheck: ReadinessCheck = {
     // An audit without a file has listed each rule that is off in the standby.
     if (context.isDiscovered) return [];
     const pending = checkRules({ ...context, read: toIsolatedReader(context.read) });
-    return skipIfReadFailed(pending, 'EventBridge rules that muster.yaml lacks', [ID_PREFIX]);
+    // No later run makes up for an audit's failed read.
+    return context.isAudit
+      ? pending
+      : skipIfReadFailed(pending, 'EventBridge rules that muster.yaml lacks', [ID_PREFIX]);
   },
 };
