@@ -1,14 +1,22 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { HealthObserver } from '../../../../lambdas/plan/health-observer.ts';
-import { preflight } from '../../../../lambdas/steps/preflight/step.ts';
-import { buildPlanAndFacts, eventAt, getShop, listMembers, STANDBY_CLUSTER } from '../../../core/fixture.ts';
+import { findServingProblem, preflight } from '../../../../lambdas/steps/preflight/step.ts';
+import {
+  approvedOperation,
+  buildPlanAndFacts,
+  eventAt,
+  getShop,
+  listMembers,
+  STANDBY_CLUSTER,
+} from '../../../core/fixture.ts';
 import { type FakeAwsAnswer, fakeAws, timeoutError } from '../../aws.ts';
 import { played } from '../../played.ts';
 import { fakeNetwork, stubNetwork } from '../../web.ts';
 import { buildObserveContext } from '../observe-context.ts';
 
 const HOME_IP = '192.0.2.1';
+const SERVED_MOVE = approvedOperation([], buildPlanAndFacts('healthy'));
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
@@ -139,7 +147,7 @@ test.each<[string, 'failing' | 'silent', Partial<ApplicationConfig>, boolean]>([
   const context: typeof base = {
     ...base,
     configuredApp: { ...base.app, ...change },
-    operation: { ...base.operation, plan: { ...base.operation.plan, kind: 'failback' } },
+    operation: { ...SERVED_MOVE, plan: { ...SERVED_MOVE.plan, kind: 'failback' } },
     elapsed_s: 120,
   };
 
@@ -148,3 +156,17 @@ test.each<[string, 'failing' | 'silent', Partial<ApplicationConfig>, boolean]>([
   expect(decision).toMatchObject({ do: 'pause', why: expect.stringContaining('us-east-1 does not serve: no page') });
   expect(JSON.stringify(decision).includes('abort, and deploy verify.needsWriter: true')).toBe(isSuggested);
 });
+
+test.each([
+  ['failing', undefined, undefined],
+  ['failing', false, expect.stringContaining('does not serve')],
+  ['silent', undefined, expect.stringContaining('does not serve')],
+] as const)(
+  'while users are down, only a home that may need the writer is left to the gate: %s, needsWriter %s',
+  async (result, needsWriter, problem) => {
+    const probe = { part: 'frontDoor', what: 'application', result, detail: 'no page' } as const;
+    vi.spyOn(HealthObserver.prototype, 'probeHome').mockResolvedValue(probe);
+    const app = { ...getShop(), verify: { ...getShop().verify, needsWriter } };
+    expect(await findServingProblem(app, approvedOperation([], buildPlanAndFacts('lost')))).toEqual(problem);
+  },
+);
