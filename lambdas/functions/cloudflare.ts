@@ -60,7 +60,9 @@ async function observe(app: ApplicationConfig, zones: readonly ZoneState[], isCh
 
   const names = (await Promise.all(tried)).flat();
   const leadsTo = isBlocked(app, names) ? [] : listSides(names).map((side) => app[side]);
-  const settle_s = Math.max(0, ...names.map(({ settlesAt_ms = 0 }) => (settlesAt_ms - Date.now()) / 1000));
+  // No further entrance may delay the main one.
+  const ownNames = names.filter(({ entrance }) => entrance.traffic.record === app.traffic.record);
+  const settle_s = Math.max(0, ...ownNames.map(({ settlesAt_ms = 0 }) => (settlesAt_ms - Date.now()) / 1000));
   return { leadsTo, settle_s, problems: listTexts(names, 'problem'), warnings: listTexts(names, 'warning') };
 }
 

@@ -37,6 +37,9 @@ test('proxied names in two zones drill, leave a lost us-east-1, and return', asy
     const rescue = await story.run('promote shop');
     expect([rescue?.ended?.outcome, story.readUsers(), listRegions(story)]).toEqual(['succeeded', AWAY, ['us-west-2']]);
     expect(measureSwitch_s(rescue)).toBeLessThan(15);
+    // The further entrance has no header, so only time tells that the proxy has followed its record.
+    const [switched, verified] = [rescue?.steps.get('switch-traffic')?.startedAt, rescue?.steps.get('verify')?.endedAt];
+    expect(Date.parse(verified ?? '') - Date.parse(switched ?? '')).toBeGreaterThan(60_000);
 
     story.setHomeServes(true);
     await story.wait(7);
