@@ -9,6 +9,7 @@ import { getDatabaseRules } from '../../core/data/kinds.ts';
 import { getRdsClient, ignoreRdsNotFound } from '../aws/rds.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { readJoinedPages } from '../base/pagination.ts';
+import { RateLimiter } from '../base/rate-limiter.ts';
 
 export interface ProxyObserved {
   readonly name: string;
@@ -26,6 +27,27 @@ export interface ProxyClient {
   register(name: string): Promise<unknown>;
 }
 
+/** Undefined if the proxy is gone. */
+type Targets = readonly DBProxyTarget[] | undefined;
+
+/** RDS's default quota of 20 proxies is read at once. */
+const limiter = new RateLimiter(() => [{ scope: 'rds', calls_perS: 10, burst_ms: 2_000 }]);
+const openReadings = new Map<string, Promise<readonly Targets[]>>();
+
+/** RDS lists no proxies by their database, and throttles a read of all. So applications share one slow reading. */
+function readAllTargets(
+  place: string,
+  names: readonly string[],
+  read: (name: string) => Promise<Targets>,
+): Promise<readonly Targets[]> {
+  const key = `${place} ${names}`;
+  const readInTurn = (name: string): Promise<Targets> =>
+    limiter.waitForTurn('rds:DescribeDBProxyTargets', place).then(() => read(name));
+  const reading = openReadings.get(key) ?? Promise.all(names.map(readInTurn)).finally(() => openReadings.delete(key));
+  openReadings.set(key, reading);
+  return reading;
+}
+
 export function createProxyClient(app: ApplicationConfig, region: string, options: ClientOptions): ProxyClient {
   const part = getDatabaseRules(app).parts.find((one) => one.region === region);
   if (part === undefined) throw new Error(`there is no database in ${region}`);
@@ -34,10 +56,14 @@ export function createProxyClient(app: ApplicationConfig, region: string, option
   const isOwn = ({ RdsResourceId, Type }: DBProxyTarget): boolean =>
     RdsResourceId === database && isCluster === (Type === 'TRACKED_CLUSTER');
 
-  async function observe(name: string): Promise<ProxyObserved> {
+  async function readTargets(name: string): Promise<Targets> {
     const read = readJoinedPages((page) => rds.send(new DescribeDBProxyTargetsCommand({ DBProxyName: name, ...page })));
-    const readTargets = ignoreRdsNotFound('DBProxyTarget', read).then((answer) => answer?.Targets ?? []);
-    const targets = await ignoreRdsNotFound('DBProxy', readTargets);
+    const targets = ignoreRdsNotFound('DBProxyTarget', read).then((answer) => answer?.Targets ?? []);
+    return ignoreRdsNotFound('DBProxy', targets);
+  }
+
+  async function observe(name: string): Promise<ProxyObserved> {
+    const targets = await readTargets(name);
     if (targets === undefined) return { name, leadsTo: 'gone', health: 'UNAVAILABLE' };
     const leadsTo = targets.some(isOwn) ? 'database' : targets.length === 0 ? 'nothing' : 'elsewhere';
     return { name, leadsTo, health: getHealth(targets) };
@@ -50,8 +76,9 @@ export function createProxyClient(app: ApplicationConfig, region: string, option
       const { DBProxies = [] } = await readJoinedPages((page) => rds.send(new DescribeDBProxiesCommand({ ...page })));
       // Such a proxy serves no one, and RDS may refuse to describe its targets.
       const lasting = DBProxies.filter(({ Status }) => Status !== 'creating' && Status !== 'deleting');
-      const proxies = await Promise.all(lasting.flatMap(({ DBProxyName }) => DBProxyName ?? []).map(observe));
-      return proxies.flatMap(({ leadsTo, name }) => (leadsTo === 'database' ? name : []));
+      const names = lasting.flatMap(({ DBProxyName }) => DBProxyName ?? []);
+      const targets = await readAllTargets(`${region} ${app.account?.id}`, names, readTargets);
+      return names.filter((_, index) => targets[index]?.some(isOwn));
     },
     register(DBProxyName) {
       const target = isCluster ? { DBClusterIdentifiers: [database] } : { DBInstanceIdentifiers: [database] };

@@ -5,7 +5,10 @@ import { createProxyClient } from '../../../lambdas/data/proxies.ts';
 import { getShop } from '../../core/fixture.ts';
 import { answerInTurn, clientError, type FakeAwsAnswer, fakeAws, listInputs, timeoutError } from '../aws.ts';
 
-afterEach(() => vi.restoreAllMocks());
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
 
 const createClient = (app = getShop()) => createProxyClient(app, app.home, getClientOptions(app, STANDARD_RETRY));
 const CLUSTER = { Type: 'TRACKED_CLUSTER', RdsResourceId: 'shop-use1' };
@@ -58,4 +61,24 @@ test('lists the database’s proxies on every page, and leaves out those that co
   });
   expect(await createClient().list()).toEqual(['pool']);
   expect(listInputs(calls, 'DescribeDBProxies')).toEqual([{}, { Marker: 'next' }]);
+});
+
+test('five applications share one reading of 100 proxies, which keeps to ten calls a second', async () => {
+  vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout'] });
+  const DBProxies = Array.from({ length: 100 }, (_, index) => ({ DBProxyName: `pool-${index}`, Status: 'available' }));
+  const calls = fakeAws({
+    DescribeDBProxies: { DBProxies },
+    DescribeDBProxyTargets: ({ DBProxyName }: { DBProxyName: string }) => ({
+      Targets: DBProxyName === 'pool-99' ? [CLUSTER] : [],
+    }),
+  });
+  const app = { ...getShop(), account: { id: '222233334444' } } as ReturnType<typeof getShop>;
+  const client = createProxyClient(app, app.home, getClientOptions(getShop(), STANDARD_RETRY));
+  const lists = Promise.all(Array.from({ length: 5 }, () => client.list()));
+
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(listInputs(calls, 'DescribeDBProxyTargets').length).toBeLessThanOrEqual(31);
+  await vi.advanceTimersByTimeAsync(8_000);
+  expect(await lists).toEqual(Array(5).fill(['pool-99']));
+  expect(listInputs(calls, 'DescribeDBProxyTargets')).toHaveLength(100);
 });
