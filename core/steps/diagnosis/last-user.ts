@@ -33,7 +33,7 @@ export const findNewAnswerAt = (move: Operation, entrance: string): string | und
 export function findCacheExpiry_ms(move: Operation, watched: readonly UsersObserved[]): number {
   const app = getApprovedApp(move);
   const checkedAt = move.steps.get('verify')?.endedAt;
-  if (app === undefined || checkedAt === undefined || getStepData(move, switchTraffic)?.isShared) return 0;
+  if (app === undefined || checkedAt === undefined) return 0;
 
   const { usersRouted_ms, writeVerified_ms } = getMilestones(move);
   const ttl_ms = findLongestTtl_s(move, app.traffic) * 1000;
@@ -41,6 +41,14 @@ export function findCacheExpiry_ms(move: Operation, watched: readonly UsersObser
   const strays = observations.filter(({ routedTo }) => routedTo.join() !== move.plan.to);
   const arrival = observations.find(({ at }) => at > (strays.at(-1)?.at ?? ''));
   const reroutedAt = findLastReroutingAt(move);
+  // Either region's address will do then, but not that of a maintenance page.
+  if (getStepData(move, switchTraffic)?.isShared) {
+    const wasPageSeen = strays.some(
+      ({ at, routedTo }) => routedTo.length === 0 && at > (reroutedAt ?? '') && at <= checkedAt,
+    );
+    return wasPageSeen ? Date.parse(checkedAt) + ttl_ms : 0;
+  }
+
   // A health check may lead users away again, as to a maintenance page. A cache explains only the old region's address.
   const hasLasted = (answered_ms: number): boolean =>
     strays.every(
