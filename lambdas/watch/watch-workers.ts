@@ -49,6 +49,8 @@ interface WorkersAlert {
   readonly headline: string;
   readonly body: string;
   readonly grace_s: number;
+  /** Set if home answers so few requests that a check without this alert proves nothing. */
+  readonly isFaint?: boolean;
 }
 
 /** Describes the workers that run in both regions after a move by hand, where Muster may stop neither. */
@@ -109,8 +111,8 @@ async function describeUnstoppedWorkers(
     ...seen,
     ...listUnconfirmedStops(move, operations).filter((worker) => workersWithFailedRead.includes(worker)),
   ];
-  if (workers.length === 0 && mayBeFaint && move === findFenceHolder(operations))
-    workers.push(...(await listWorkersOfFaintHome(app, move)));
+  const isFaint = workers.length === 0 && mayBeFaint && move === findFenceHolder(operations);
+  if (isFaint) workers.push(...(await listWorkersOfFaintHome(app, move)));
   if (workers.length === 0) return undefined;
 
   const { from, to } = move.plan;
@@ -122,6 +124,7 @@ async function describeUnstoppedWorkers(
     headline: `${name} may run workers in both regions`,
     body: `Jobs may run twice${lossText}. ${region} answers, but Muster cannot stop these workers there: ${workers.join(', ')}. Stop them another way if you can.`,
     grace_s: FAILED_STOP_GRACE_S,
+    isFaint,
   };
 }
 
@@ -141,7 +144,7 @@ export async function watchWorkers(target: WatchTarget, placement: Placement): P
   const progress = event.data;
   const age_s = secondsSince(progress.since, Date.now());
   const hasLapsed = !progress.isPosted && !progress.isPaged && secondsSince(event.at, Date.now()) > LAPSE_S;
-  if (hasLapsed || age_s >= ALERT_REPEAT_S) return record(restart);
+  if ((hasLapsed && !alert.isFaint) || age_s >= ALERT_REPEAT_S) return record(restart);
   if (progress.isPosted && progress.isPaged) return;
   if (age_s < alert.grace_s) return record(progress);
   await raiseAlert(target, { name: 'workers', headline: alert.headline, body: alert.body }, progress, record);
