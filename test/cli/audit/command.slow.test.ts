@@ -182,7 +182,7 @@ test('--leave-out takes an application out of the verdict, and refuses a wrong n
   const standbyUrls = new Map([['shop', await serve((_, response) => response.end())]]);
   expect(await runAudit(source, { isPaced: false, standbyUrls, leftOut: ['blog'] })).toMatchObject({
     verdict: 'ready',
-    applications: [{ name: 'shop' }],
+    applications: [{ name: 'shop', findings: [] }],
     notChecked: ['blog, because of --leave-out'],
   });
   for (const flags of ['--leave-out blgo', '--leave-out shop --leave-out blog'])

@@ -11,7 +11,8 @@ const app: ApplicationConfig = { ...getShop(), services: [...getShop().services,
 
 let cli: CliWorld;
 beforeAll(async () => {
-  cli = await openCliWorld((config) => ({ ...config, applications: { shop: app } }));
+  // The world is older than the test, so that Route 53 has probed the flag.
+  cli = await openCliWorld((config) => ({ ...config, applications: { shop: app } }), 600_000);
   Object.assign(process.env, cli.environment);
 });
 afterAll(() => cli.close());
